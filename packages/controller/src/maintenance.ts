@@ -10,7 +10,11 @@ import type { Cluster } from './cluster.ts'
 import { sweepDelegationTokens } from './delegation-tokens.lazy.ts'
 import type { WriteTrigger } from './events/audit-header-builder.ts'
 import { addDefaultReplicas } from './replication-factors.ts'
-import { lateSettingsRecords, reconcileMinIsr } from './stored-settings.ts'
+import {
+  controllerSettingsRecords,
+  lateSettingsRecords,
+  reconcileMinIsr,
+} from './stored-settings.ts'
 import type { Term } from './term.ts'
 
 export interface MaintenanceContext {
@@ -39,6 +43,9 @@ export function applyDefaults(
   if (late.length > 0) write({ kind: 'maintenance' }, late)
   else if (nowMs < term.nextDefaultsCheckMs && !broker.fenced) return
   term.nextDefaultsCheckMs = nowMs + defaultsCheckIntervalMs
+  // A restore brings back the settings of the lost cluster's controller.
+  const own = controllerSettingsRecords(cluster())
+  if (own.length > 0) write({ kind: 'maintenance' }, own)
   const records = reconcileMinIsr(cluster())
   if (records.length > 0) write({ kind: 'nodeSettings' }, records)
   term.operations.run(writeDefaultReplicas(context))

@@ -331,6 +331,19 @@ describe('explicit values', () => {
     expect([brokers.minIsr('orders'), brokers.minIsr(transactions)]).toEqual(['1', '1'])
   })
 
+  test("another controller's settings, which a restore brings back, are replaced", async () => {
+    const brokers = await Brokers.of([1, 2, 3])
+    const value = 'default.replication.factor=1'
+    const changes = [{ name: 'controller.state.settings', operation: 'set', value }] as const
+    await brokers.cluster.request('alterConfigs', {
+      validateOnly: false,
+      resources: [{ resourceType: 'broker', resourceName: '', changes }],
+    })
+    expect(brokers.brokerConfig('default.replication.factor')).toBe('1')
+    await brokers.tick()
+    expect(brokers.brokerConfig('default.replication.factor')).toBe('3')
+  })
+
   test('clients neither see nor change the recorded origin', async () => {
     const brokers = await Brokers.of([1, 2, 3])
     const key = 'controller.state.min.isr.origin'

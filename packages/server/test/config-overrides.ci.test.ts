@@ -3,6 +3,7 @@ import { describeBrokerConfigs, emptyImage, sharedSettingsOf } from '@trimaran/m
 import { expect, test } from 'vitest'
 import { readControllerSettings } from '../../transport/src/controller-settings.ts'
 import { findOverrides } from '../src/overrides/find-overrides.ts'
+import { IgnoredUpdates } from '../src/overrides/ignored-updates.ts'
 import { OverrideMonitor } from '../src/overrides/override-monitor.ts'
 
 const mapOf = (text: string) => new Map(text.split(' ').map(pair => pair.split('=')))
@@ -179,6 +180,13 @@ test("a shared key is overridden by another node's safer value, not by the contr
   expect(find(file, imageOf({}, { brokers }), { controller })).toMatchObject([
     { key: 'num.partitions', effective: '6', source: "another node's configuration" },
   ])
+})
+
+test("the controller's own state is not reported as a config without effect", () => {
+  const lines = []
+  const image = imageOf({ 'broker:': 'controller.state.min.isr.origin=default:1 misspelled=1' })
+  new IgnoredUpdates(1, (_level, _phrase, fields) => lines.push(fields)).check(image, new Map())
+  expect(lines).toEqual([{ keys: ['misspelled'] }])
 })
 
 test.each(['broker:', 'broker:1'])(

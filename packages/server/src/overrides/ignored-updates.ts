@@ -1,6 +1,7 @@
 import { isStaticAccessControlConfig, type LogEvent, type NodeId } from '@trimaran/common'
 import {
   brokerConfigLayers,
+  controllerStatePrefix,
   cordonedLogDirsKey,
   dynamicSecurityProblem,
   type Image,
@@ -13,6 +14,7 @@ import { classifyIneffectiveKey } from '@trimaran/config/ineffective-keys'
 function isIgnored(key: string, value: string): boolean {
   // `cordoned.log.dirs` takes effect as a dynamic config.
   if (key === cordonedLogDirsKey) return false
+  if (key.startsWith(controllerStatePrefix)) return false
   // Kafka stores unknown keys for its plugins, so the controller accepts a misspelled one.
   if (settingDef(key) === undefined) return true
   if (
