@@ -48,7 +48,7 @@ const provider = generateKeyPairSync('rsa', { modulusLength: 2048 })
 const nowSeconds = Math.floor(Date.now() / 1000)
 const claims = [
   { alg: 'RS256', kid: 'one' },
-  { sub: user, aud: 'kafka', scope: 'all', iat: nowSeconds, exp: nowSeconds + 3600 },
+  { sub: user, iss: 'provider', aud: 'kafka', scope: 'all', iat: nowSeconds, exp: nowSeconds + 3600 },
 ]
   .map(part => Buffer.from(JSON.stringify(part)).toString('base64url'))
   .join('.')
@@ -206,6 +206,7 @@ beforeAll(async () => {
       .map(bits => `SCRAM-SHA-${bits}=[name=${user},password="${password}"]`)
       .join(';'),
     KAFKA_SASL_OAUTHBEARER_JWKS_ENDPOINT_URL: pathToFileURL(written('keys.json', keySet)).href,
+    KAFKA_SASL_OAUTHBEARER_EXPECTED_ISSUER: 'provider',
     KAFKA_SASL_OAUTHBEARER_EXPECTED_AUDIENCE: 'kafka',
     // Only the correct principal is authorized.
     KAFKA_AUTHORIZER_CLASS_NAME: 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
