@@ -1,5 +1,6 @@
 const keyPatterns: readonly RegExp[] = [
   /^(?:super\.users|allow\.everyone\.if\.no\.acl\.found|config\.providers)$/,
+  /^allow\.missing\.authorizer$/,
   /^initial\.(?:acls|scram\.credentials)$/,
   /^console\.(?:anonymous\.write|enable|listener\.name|password|read\.only|user)$/,
   /^http\.(?:allowed\.hosts|listener|ssl\.enable|token(?:\.file)?|trust\.loopback)$/,

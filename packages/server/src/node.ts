@@ -43,6 +43,7 @@ import { nodeStatus, type NodeStatus, type StatusSources } from './node/node-sta
 import { ControllerActivation } from './node/controller-activation.ts'
 import { aclWarnings } from './node/acl-warnings.ts'
 import { AddressBook } from './node/address-book.ts'
+import { AuthorizerGuard } from './node/authorizer-guard.ts'
 import { buildControllerConfig } from './node/controller-config.ts'
 import { FailStop } from './node/fail-stop.ts'
 import { completeConnection, completeRequest } from './node/legacy-requests.ts'
@@ -114,6 +115,7 @@ export class ClusterNode {
   readonly #peerMonitor: PeerMonitor
   readonly #startGate: RequestGate
   readonly #transfer = new TransferWaiter(() => this.raft.status.voters)
+  #authorizerGuard: AuthorizerGuard | null = null
   #overrides: OverrideMonitor | null = null
   #stopping: Promise<void> | null = null
 
@@ -182,7 +184,7 @@ export class ClusterNode {
             areReadsStalled: path => disks.areReadsStalled(path),
             hungDisk,
             unverifiedMarker,
-            wantsFencing: () => this.#snapshotLoader.isProlonged,
+            wantsFencing: this.#wantsFencing,
             ...(options.replicasPerTurn && { replicasPerTurn: options.replicasPerTurn }),
           })
     this.#endpoint = this.#createEndpoint(settings, metrics)
@@ -245,6 +247,7 @@ export class ClusterNode {
     this.#disks.start()
     this.#overrides = new OverrideMonitor(this.#options, this.#ports, this, this.#disks)
     this.#overrides.start()
+    this.#authorizerGuard = new AuthorizerGuard(this.#options, this)
     this.#addresses.addConfiguredPeers()
     this.#options.links.start({
       frame: (from, frame) => failStop.guard(() => this.#onFrame(from, frame), 'peer messages'),
@@ -361,6 +364,7 @@ export class ClusterNode {
         ...this.#quorumProblems.warnings,
         ...lockdownWarnings(image, config.properties),
         ...aclWarnings(image, this.aclIndexer),
+        ...(this.#authorizerGuard?.warnings() ?? []),
         ...mirrorWarnings(image),
         ...(this.#overrides?.warnings() ?? []),
         ...replicaWarnings,
@@ -411,6 +415,9 @@ export class ClusterNode {
     this.#events.emitLifecycle('node.stopped')
     this.halt()
   }
+
+  readonly #wantsFencing = (): boolean =>
+    this.#snapshotLoader.isProlonged || this.#authorizerGuard?.awaitsPeers() === true
 
   readonly #diskFailed = (error: unknown): void => {
     // The components to halt do not exist yet, so the constructor fails instead.
@@ -569,6 +576,7 @@ export class ClusterNode {
   }
 
   #onPeerReachable(nodeId: NodeId): void {
+    this.#authorizerGuard?.checkPeer(nodeId)
     this.#events.peerReachable(nodeId)
     this.#transfer.onPeerReachable(nodeId)
     this.#peerMonitor.onPeerActivity(nodeId)

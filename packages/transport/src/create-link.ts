@@ -47,5 +47,6 @@ export function createLink(main: LinkStream, hello: Hello, options: LinkOptions)
     incarnationId: hello.incarnationId,
     supportsRelayedRequests: hello.supportsRelayedRequests,
     controllerSettings: hello.controllerSettings,
+    authorizerUptimeMs: hello.authorizerDigest === '' ? null : hello.uptimeMs,
   }
 }

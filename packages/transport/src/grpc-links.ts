@@ -68,6 +68,7 @@ export class GrpcLinks implements PeerLinks {
   readonly #gossip: AddressGossip | null
   readonly #peers = new Map<NodeId, Peer>()
   readonly #unidentified = new Set<LinkStream>()
+  readonly #openedMs: number
   #receiver: PeerReceiver | null = null
   #port: number
   #acceptedCount = 0
@@ -112,6 +113,7 @@ export class GrpcLinks implements PeerLinks {
     this.#options = options
     this.#transport = transport
     this.#port = port
+    this.#openedMs = options.clock.monotonicMs()
     this.#names = new DnsCache(options.clock, host => this.#onResolved(host), options.lookUp)
     this.#health = new LinkHealth(options)
     this.#authorizer = new LinkAuthorizer(options)
@@ -236,6 +238,7 @@ export class GrpcLinks implements PeerLinks {
       relaysClients,
       controllerSettings,
       incarnationId: links.at(-1)?.incarnationId,
+      authorizerUptimeMs: links.at(-1)?.authorizerUptimeMs ?? null,
       isBelowOwnSecurity: isPlain && this.authenticator !== null,
     }
   }
@@ -304,7 +307,8 @@ export class GrpcLinks implements PeerLinks {
 
   #hello(target: HelloTarget, linkedPeers: readonly PeerAddress[] = []): readonly Uint8Array[] {
     const copyDetection = this.#copyGuard?.info(linkedPeers) ?? null
-    return encodeHello(this.#options, this.#port, target, copyDetection)
+    const uptimeMs = Math.floor(this.#options.clock.monotonicMs() - this.#openedMs)
+    return encodeHello(this.#options, { boundPort: this.#port, uptimeMs }, target, copyDetection)
   }
 
   #dialer(

@@ -11,7 +11,7 @@ export type HelloTarget = Pick<Hello, 'toNodeId'> &
  */
 export function encodeHello(
   options: GrpcLinksOptions,
-  boundPort: number,
+  { boundPort, uptimeMs }: { readonly boundPort: number; readonly uptimeMs: number },
   { toNodeId, linkNumber = 0, stripeNumber = 0 }: HelloTarget,
   copyDetection: Hello['copyDetection'],
 ): readonly Uint8Array[] {
@@ -32,6 +32,7 @@ export function encodeHello(
       supportsKeepalive: true,
       controllerSettings: options.controllerSettings ?? [],
       authorizerDigest: options.authorizerDigest ?? '',
+      uptimeMs,
       copyDetection,
     },
   })

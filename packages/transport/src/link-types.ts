@@ -48,6 +48,7 @@ export interface GrpcLinksOptions {
   readonly copyGuard?: Promise<RestoredCopyGuard | null>
   /**
    * A digest of the authorizer settings. A peer with a different one is accepted, with a warning.
+   * The server's `AuthorizerGuard` decides whether a node without an authorizer may continue.
    */
   readonly authorizerDigest?: string
   readonly controllerSettings?: ControllerSettings
@@ -68,6 +69,8 @@ export interface Link {
   /** True if the peer supports relayed Kafka requests from the console and the schema registry. */
   readonly supportsRelayedRequests: boolean
   readonly controllerSettings: ControllerSettings
+  /** The peer's uptime in its Hello, or null if it has no authorizer. */
+  readonly authorizerUptimeMs: number | null
 }
 
 export interface Peer {

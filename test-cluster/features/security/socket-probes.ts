@@ -72,6 +72,7 @@ export async function probeInterNode({
     supportsMultiplexing: true,
     linkNumber: 0,
     stripeNumber: 0,
+    uptimeMs: 0,
   }
   link.write(encodeEnvelope({ kind: 'hello', hello: { ...identity, ...rest } }))
   return new Promise<'served' | 'rejected' | null>(resolve => {

@@ -76,6 +76,7 @@ async function outsider(cluster: SecuredCluster, credentials = null) {
       ...claim,
       ...address,
       ...empty,
+      uptimeMs: 0,
       incarnationId: clusterId,
       supportsMultiplexing: true,
       linkNumber: 0,

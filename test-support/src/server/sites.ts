@@ -18,6 +18,7 @@ export class Site {
   readonly root = mkdtempSync(join(tmpdir(), 'trimaran-site-'))
   readonly hosts = new Map<number, NodeHost>()
   readonly log: string[] = []
+  onFatal: (error: unknown) => void = fail
   readonly #basePort: number
 
   constructor(basePort: number) {
@@ -57,7 +58,7 @@ export class Site {
         clock: systemClock,
         logEvent: (_, phrase, fields) => this.log.push(`${phrase} ${JSON.stringify(fields)}`),
         openStorage: () => openDiskStorage({ ...config, ...shared, onFailure: fail }),
-        onFatal: fail,
+        onFatal: this.onFatal,
       })
       this.hosts.set(id, host)
       host.start(config.voters)

@@ -14,6 +14,7 @@ import { brokerConfigDef } from './config-tables.ts'
 export const trimaranConfigs: ReadonlyMap<string, ConfigDef> = parseTable(
   `
 allow.everyone.if.no.acl.found | string | false | R |  | If true, the authorizer allows everything on a resource that no ACL matches.
+allow.missing.authorizer | boolean | false | R |  | Lets a node without an authorizer, which allows everything, join a cluster whose other nodes enforce ACLs. Set it to remove the authorizer with a rolling restart.
 broker.rack.file | string | null | R |  | File that contains the value of broker.rack.
 compressed.batches.inspect | boolean | true | R |  | Whether compressed batches are decompressed and validated even if their topic does not require it.
 console.always.on | boolean | false | R |  | Whether the console starts with the node, so that its charts have history before the first visit.

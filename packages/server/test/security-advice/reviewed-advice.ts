@@ -53,6 +53,7 @@ export const reviewedAdvice: Readonly<Record<string, readonly string[]>> = {
   ],
   'It names a confirmation flag, after the consequence that the flag confirms.': [
     'could read the restored topics. Set authorizer.class.name, or add --allow-no-authorizer.',
+    'if every client of this node should have full access',
     'could read the imported topics. Set authorizer.class.name, or add --allow-no-authorizer.',
   ],
   'It is not about a security setting.': [

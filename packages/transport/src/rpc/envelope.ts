@@ -108,6 +108,8 @@ const hello = {
   linkNumber: int(13),
   /** If not 0, this stream is that stripe of link `linkNumber`, and no link of its own. */
   stripeNumber: int(14),
+  /** The time since the sender opened its links. 0 from release 0.7.0 and earlier. */
+  uptimeMs: int(15),
   /** The settings that the sender applies while it is the active controller. */
   controllerSettings: list(20, { key: text(1), value: text(2) }),
 }

@@ -39,6 +39,8 @@ export interface LinkQuality {
   readonly controllerSettings?: ControllerSettings
   /** Unique to each start of the peer's process. */
   readonly incarnationId?: string | undefined
+  /** The peer's uptime when the link came up, or null if the peer has no authorizer. */
+  readonly authorizerUptimeMs?: number | null
 }
 
 /** A node that has been unreachable for several seconds. */
@@ -109,6 +111,8 @@ export interface PeerLinks {
   transfer?(peer: NodeId, lane: Lane, direction: Direction): Transfer | null
   /** Returns null if there is no link. */
   qualityOf?(peer: NodeId): LinkQuality | null
+  /** Returns true if there is a link to the peer. Otherwise it dials the peer. */
+  ensureLink?(peer: NodeId): boolean
   statuses?(): readonly LinkStatus[]
   unreachable?(): readonly UnreachablePeer[]
   /** Returns health warnings about link security. */
