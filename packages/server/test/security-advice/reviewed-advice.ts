@@ -35,7 +35,6 @@ export const reviewedAdvice: Readonly<Record<string, readonly string[]>> = {
     'Remove it when every node has node.link.secret.',
     'use SSL or SASL_SSL on the controller listener',
     'restrict the inter-broker listener to the controller CA, or use node.link.secret',
-    'Set authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer.',
     'so ACLs have no effect. Set authorizer.class.name.',
   ],
   'It replaces a restriction before it removes it.': [
