@@ -56,7 +56,9 @@ export interface PartitionChangeOptions {
   /** A replica in an offline log directory counts as down, even if its broker is active. */
   readonly isOffline?: (brokerId: BrokerId, topicId: TopicId, partition: number) => boolean
   readonly minInsyncReplicas: number
-  /** True for a broker before 0.8.0, which applies 1 where `min.insync.replicas` is unconfigured. */
+  /**
+   * True for a broker before 0.8.0, which applies 1 where `min.insync.replicas` is unconfigured.
+   */
   readonly predatesDefaultMinIsr?: (brokerId: BrokerId) => boolean
   /** Allows an unclean election if no complete replica is available. */
   readonly unclean: boolean

@@ -48,7 +48,14 @@ const provider = generateKeyPairSync('rsa', { modulusLength: 2048 })
 const nowSeconds = Math.floor(Date.now() / 1000)
 const claims = [
   { alg: 'RS256', kid: 'one' },
-  { sub: user, iss: 'provider', aud: 'kafka', scope: 'all', iat: nowSeconds, exp: nowSeconds + 3600 },
+  {
+    sub: user,
+    iss: 'provider',
+    aud: 'kafka',
+    scope: 'all',
+    iat: nowSeconds,
+    exp: nowSeconds + 3600,
+  },
 ]
   .map(part => Buffer.from(JSON.stringify(part)).toString('base64url'))
   .join('.')

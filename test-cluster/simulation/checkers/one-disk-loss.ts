@@ -2,7 +2,9 @@ import { type Image, configKey } from '@trimaran/metadata'
 import type { ReplicaView } from './cluster-view.ts'
 import { violated } from './violation.ts'
 
-/** These are stated here, and not imported, so that a change of the product's defaults is noticed. */
+/**
+ * These are stated here, and not imported, so that a change of the product's defaults is noticed.
+ */
 const replicasMin = 3
 const copiesMin = 2
 
@@ -22,7 +24,9 @@ export class OneDiskLoss {
     this.#chosenTopics = new Set(chosenTopics)
   }
 
-  /** Describes a topic that has not yet been adapted to the brokers that joined, if there is one. */
+  /**
+   * Describes a topic that has not yet been adapted to the brokers that joined, if there is one.
+   */
   problem(image: Image): string | null {
     for (const { name, partitions } of image.topicsById.values()) {
       if (this.#chosenTopics.has(name)) continue

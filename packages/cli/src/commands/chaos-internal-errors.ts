@@ -12,7 +12,9 @@ import type { ChaosCluster } from './chaos-cluster.ts'
 
 const pollIntervalMs = 1000
 const timeoutMs = 5000
-/** A run is inconclusive if its last read fails, so a node that has just restarted gets more time. */
+/**
+ * A run is inconclusive if its last read fails, so a node that has just restarted gets more time.
+ */
 const finalReadAttempts = 3
 /** The nodes select events by their own clocks, which can be behind in a virtual machine. */
 const clockSkewMs = 10 * 60_000

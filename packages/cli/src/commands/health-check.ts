@@ -2,7 +2,9 @@ import { exitCodes } from '@trimaran/common/tool'
 import type { Health } from '@trimaran/diagnostics/health'
 import { printNotice } from '@trimaran/terminal/output'
 
-/** Sets the exit code of `--check`, which passes only if it saw the evidence and found no problem. */
+/**
+ * Sets the exit code of `--check`, which passes only if it saw the evidence and found no problem.
+ */
 export function applyCheck({
   rule,
   unchecked,

@@ -244,7 +244,9 @@ export class SchemaTopic {
     return must(topics[0], 'a CreateTopics response must list the topic')
   }
 
-  /** The controller chooses the replication factor and `min.insync.replicas`, and maintains them. */
+  /**
+   * The controller chooses the replication factor and `min.insync.replicas`, and maintains them.
+   */
   async create(): Promise<void> {
     const result = await this.#requestCreation()
     if (result.errorCode === errorCodes.TOPIC_ALREADY_EXISTS) return

@@ -115,7 +115,7 @@ function overriddenByPrecedence(
   }
 }
 
-/** Of the values that nodes set for a shared key, the safest one applies. */
+/** If nodes set different values for a shared key, the safest one applies. */
 function overriddenByOtherNode({ image, properties }: OverrideSources): Override[] {
   const stored = image.configs.get(configKey('broker', ''))
   return sharedSettingsOf(properties).flatMap(({ key, value }) => {

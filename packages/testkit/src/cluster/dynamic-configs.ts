@@ -126,7 +126,7 @@ export class DynamicConfigs {
 type Values = ReadonlyMap<string, string> | undefined
 
 /**
- * Of the controller's own state, only the origin of `min.insync.replicas` is reverted. It comes
+ * The origin of `min.insync.replicas` is the only controller state that is reverted. It comes
  * last, because setting the value marks it as an administrator's.
  */
 function revertingChanges(current: Values, initial: Values): ResourceChanges['changes'] {
