@@ -18,6 +18,7 @@ interface Session {
    */
   shutdownOffset: Offset | null
   diskStall?: DiskStall | null
+  hasFullDisk?: boolean
   damagedReplicas?: TopicPartitions | undefined
   /** When the broker registered, if that followed a clean shutdown. */
   cleanRestartMs?: number
@@ -82,6 +83,15 @@ export class BrokerSessions {
 
   diskStallOf(brokerId: BrokerId): DiskStall | null {
     return this.#sessions.get(brokerId)?.diskStall ?? null
+  }
+
+  reportFullDisk(brokerId: BrokerId, isFull: boolean): void {
+    const session = this.#sessions.get(brokerId)
+    if (session !== undefined) session.hasFullDisk = isFull
+  }
+
+  hasFullDisk(brokerId: BrokerId): boolean {
+    return this.#sessions.get(brokerId)?.hasFullDisk === true
   }
 
   reportDamagedReplicas(brokerId: BrokerId, replicas: TopicPartitions | undefined): void {

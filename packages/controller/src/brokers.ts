@@ -296,6 +296,8 @@ export function heartbeat(
   }
   const isCaughtUp = request.metadataOffset > broker.epoch
   sessions.reportDiskStall(broker.id, request.diskStall)
+  // A report that names a log directory says nothing about the broker's other directories.
+  sessions.reportFullDisk(broker.id, request.disk?.state === 'full' && !request.disk.logDirectory)
   updateDamagedReplicas(cluster, sessions, request)
   const requiredOffset = ({ records }: ChangeStep): number | null => {
     if (request.diskStall?.isHung !== true) return null

@@ -129,6 +129,8 @@ export interface Cluster {
   readonly isRestarting: (brokerId: BrokerId) => boolean
   /** The pending I/O that the broker reported in its last heartbeat. */
   readonly diskStallOf: (brokerId: BrokerId) => DiskStall | null
+  /** True if the broker's last heartbeat reported that its only log directory is full. */
+  readonly hasFullDisk: (brokerId: BrokerId) => boolean
   /** The corrupt and unreadable replicas that the broker reported in its last heartbeat. */
   readonly damagedReplicasOf: (brokerId: BrokerId) => TopicPartitions | undefined
 }

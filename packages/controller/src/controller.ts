@@ -356,6 +356,7 @@ export class Controller {
         this.#disconnected.has(id) || this.#observations.suspects.has(id) || term.expired.has(id),
       hasContacted: id => term.sessions.hasContacted(id, term.view.brokers.get(id)?.epoch),
       diskStallOf: id => term.sessions.diskStallOf(id),
+      hasFullDisk: id => term.sessions.hasFullDisk(id),
       damagedReplicasOf: id => term.sessions.damagedReplicasOf(id),
       isBeingRemovedFromIsrs: id =>
         this.#unfinished.isBeingRemovedFromIsrs(id, term.view.brokers.get(id)?.epoch),

@@ -126,7 +126,8 @@ function decide(
 
 /**
  * Records that the operator has lowered the replication factor, if the controller would otherwise
- * raise it again. Draining a cordoned broker, or replacing one that is down, is no such choice.
+ * raise it again. Draining a cordoned broker, or replacing one that is down, is no such choice. Nor
+ * is a move that was planned before the controller started to add replicas.
  */
 function withChosenFactor(
   { image }: Cluster,
@@ -136,8 +137,12 @@ function withChosenFactor(
 ): PartitionChangeRecord {
   const before = image.topicsByName.get(topic)?.partitions[partition]
   if (before === undefined) return record
-  const factor = (replicas ?? originalReplicas(before)).length
-  const isChosen = factor < targetReplicationFactor(before) && factor < reachableFactor(topic)
+  const original = originalReplicas(before)
+  const target = replicas ?? original
+  const factor = target.length
+  const isMove = factor >= original.length && target.join() !== original.join()
+  const isChosen =
+    !isMove && factor < targetReplicationFactor(before) && factor < reachableFactor(topic)
   return isChosen ? { ...record, hasChosenFactor: true } : record
 }
 

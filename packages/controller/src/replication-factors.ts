@@ -25,6 +25,18 @@ import { canGainReplicas, intermediateAssignment } from './replica-assignment.ts
  */
 export const concurrentReassignmentsMax = 200
 
+/** A copy to a broker that is down or full does not count, because it may never complete. */
+function* freeReassignmentSlots(cluster: Cluster): Steps<number> {
+  const isAlive = isAliveIn(cluster)
+  const canCopy = (id: BrokerId): boolean => isAlive(id) && !cluster.hasFullDisk(id)
+  let free = concurrentReassignmentsMax
+  for (const { partition } of resolvePartitions(cluster, cluster.index.reassigning)) {
+    if (!partition.addingReplicas.some(canCopy)) yield
+    else if (--free === 0) break
+  }
+  return free
+}
+
 /** Returns the highest value that a node sets for a shared key, if any does. */
 export function explicitNumber({ image, config }: Cluster, key: string | null): number | undefined {
   const text = key === null ? undefined : explicitSetting(image, config.staticBrokerConfig, key)
@@ -89,10 +101,12 @@ function* candidates(cluster: Cluster, brokerCount: number): IterableIterator<Na
 /** Picks the brokers for new replicas: in the least used rack, and then with the fewest replicas. */
 class ReplicaPicker {
   readonly #brokers: ReadonlyMap<BrokerId, BrokerImage>
+  readonly #targets: readonly BrokerImage[]
   readonly #loads = new Map<BrokerId, number>()
 
-  constructor({ index }: Cluster, brokers: readonly BrokerImage[]) {
+  constructor({ index, hasFullDisk }: Cluster, brokers: readonly BrokerImage[]) {
     this.#brokers = new Map(brokers.map(broker => [broker.id, broker]))
+    this.#targets = brokers.filter(({ id }) => !hasFullDisk(id))
     for (const { id } of brokers) this.#loads.set(id, index.replicaCount(id))
   }
 
@@ -101,13 +115,14 @@ class ReplicaPicker {
     return replicas.every(id => this.#brokers.has(id))
   }
 
-  /** `factor` must not exceed the number of brokers. */
+  /** Returns fewer than `factor` replicas if too few brokers have room. */
   extend(replicas: readonly BrokerId[], factor: number): BrokerId[] {
     const chosen = [...replicas]
     while (chosen.length < factor) {
       const racks = chosen.map(id => this.#brokers.get(id)?.rack)
-      const best = [...this.#brokers.values()]
-        .filter(({ id }) => !chosen.includes(id))
+      const unused = this.#targets.filter(({ id }) => !chosen.includes(id))
+      if (unused.length === 0) break
+      const best = unused
         .map(({ id, rack }) => ({
           id,
           inRack: racks.filter(each => each === rack).length,
@@ -126,21 +141,24 @@ class ReplicaPicker {
  * have reported their settings, because one of them may opt out.
  */
 export function* addDefaultReplicas(cluster: Cluster): Steps<MetadataRecord[]> {
-  const { image, index } = cluster
+  const { image } = cluster
   if (!haveAllBrokersReported(image) || image.tier?.state === 'restoring') return []
   const brokers = availableBrokers(cluster)
   const reachableFactor = reachableFactors(cluster)
   const picker = new ReplicaPicker(cluster, brokers)
+  const freeSlots = yield* freeReassignmentSlots(cluster)
   const records: MetadataRecord[] = []
   for (const { topicId, topicName, partition } of candidates(cluster, brokers.length)) {
-    if (records.length + index.reassigning.size >= concurrentReassignmentsMax) break
+    if (records.length === freeSlots) break
     const factor = reachableFactor(topicName)
     if (partition.replicas.length >= factor) continue
     yield
     if (!canGainReplicas(partition) || !picker.areAllAvailable(partition)) continue
+    const replicas = picker.extend(partition.replicas, factor)
+    if (replicas.length === partition.replicas.length) continue
     const record = changePartition(topicId, partition, {
       ...defaultChangeOptions(cluster, topicName),
-      assignment: intermediateAssignment(partition, picker.extend(partition.replicas, factor)),
+      assignment: intermediateAssignment(partition, replicas),
     })
     if (record !== null) records.push(record)
   }

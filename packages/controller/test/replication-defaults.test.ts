@@ -198,6 +198,42 @@ describe('when brokers join', () => {
     expect(restored.brokers.get(1)?.settings).toEqual([])
   })
 
+  test('a move that was planned before the new replicas does not keep the old factor', async () => {
+    const brokers = await Brokers.of([1])
+    await brokers.create('orders')
+    await brokers.start(2)
+    expect(await brokers.cluster.reassign('orders', [2])).toBe('NONE')
+    await brokers.settle()
+    await brokers.start(3)
+    await brokers.settle()
+    expect(brokers.factor('orders')).toBe(3)
+  })
+
+  test('copies to a broker that is down do not hold up the other partitions', async () => {
+    const brokers = await Brokers.of([1])
+    await brokers.create('first', { partitionCount: concurrentReassignmentsMax })
+    await brokers.create('second')
+    await brokers.start(2)
+    await brokers.tick()
+    brokers.cluster.kill(2)
+    await brokers.start(3)
+    await brokers.tick()
+    expect(brokers.cluster.describeReplicas('second')).toBe('1,3 +3 1/1')
+  })
+
+  test('a broker gets no replicas while its disk is full', async () => {
+    const brokers = await Brokers.of([1])
+    const { cluster } = brokers
+    await brokers.create('orders')
+    const sizes = { usableBytes: 0, totalBytes: 1000, waitMs: null, logDirectory: null }
+    await cluster.register(2, { settings: [] })
+    await cluster.beat(2, { settings: [], disk: { ...sizes, state: 'full' } })
+    await brokers.start(3)
+    expect(cluster.describeReplicas('orders')).toBe('1,3 +3 1/1')
+    await brokers.settle()
+    expect(cluster.partition('orders', 0).replicas).toEqual([1, 3, 2])
+  })
+
   test('scaling down lowers the minimum ISR, and scaling up restores everything', async () => {
     const brokers = await Brokers.of([1, 2, 3])
     await brokers.create(transactions, { isInternal: true })
@@ -244,6 +280,15 @@ describe('an upgrade', () => {
     await brokers.settle()
     expect(state()).toEqual([3, '2', '2'])
     expect(brokers.factor('scratch')).toBe(1)
+  })
+
+  test("one broker's unclean elections wait for the brokers that may forbid them", async () => {
+    const key = 'unclean.leader.election.enable'
+    const brokers = await earlierRelease('1')
+    for (const id of [1, 2]) await brokers.start(id, { [key]: 'true' })
+    expect(brokers.brokerConfig(key)).toBe('false')
+    await brokers.start(3)
+    expect(brokers.brokerConfig(key)).toBe('true')
   })
 
   test.each([

@@ -9,6 +9,8 @@ import type { SharedSettings } from '../records.ts'
 
 type Properties = ReadonlyMap<string, string>
 
+const uncleanElectionKey = 'unclean.leader.election.enable'
+
 const highest = (a: string, b: string): string => (Number(b) > Number(a) ? b : a)
 const disabled = (a: string, b: string): string => (b === 'false' ? b : a)
 
@@ -25,7 +27,7 @@ const saferValue: ReadonlyMap<string, (a: string, b: string) => string> = new Ma
   ['share.coordinator.state.topic.replication.factor', highest],
   ['transaction.state.log.min.isr', highest],
   ['transaction.state.log.replication.factor', highest],
-  ['unclean.leader.election.enable', disabled],
+  [uncleanElectionKey, disabled],
 ])
 
 /**
@@ -63,12 +65,20 @@ interface MergedSettings {
   readonly properties: Properties
 }
 
-function merge({ brokers }: Image, stored: Properties, own: Properties): MergedSettings {
+/** Unclean elections lose records, and a broker that has not reported may forbid them. */
+function reportedSettings(image: Image): SharedSettings {
+  const reported = [...image.brokers.values()].flatMap(broker => broker.settings ?? [])
+  return haveAllBrokersReported(image)
+    ? reported
+    : reported.filter(({ key, value }) => key !== uncleanElectionKey || value === 'false')
+}
+
+function merge(image: Image, stored: Properties, own: Properties): MergedSettings {
   const explicit = new Map<string, string>()
   for (const { key, value } of [
     ...sharedSettingsOf(own),
     ...parseSharedSettings(stored.get(controllerSettingsKey) ?? ''),
-    ...[...brokers.values()].flatMap(broker => broker.settings ?? []),
+    ...reportedSettings(image),
   ]) {
     const select = saferValue.get(key)
     if (select !== undefined) explicit.set(key, select(explicit.get(key) ?? value, value))
