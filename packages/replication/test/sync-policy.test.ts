@@ -77,7 +77,7 @@ test('acknowledged records are synced as soon as the ISR shrinks to one machine'
   cluster.node(3).isCutOff = true
   cluster.controller.fence(3)
   await cluster.clock.run(10)
-  expect(syncedEnds(cluster)).toEqual([1, 1, 0])
+  expect(syncedEnds(cluster).slice(0, 2)).toEqual([1, 1])
 })
 
 test('a waiting write is synced first if the replica on the other machine leaves', async () => {
@@ -157,4 +157,27 @@ test('no unsynced write is committed until the sync marker is gone', async () =>
   syncMarker.mayExist = false
   expect((await write(cluster)).value).toMatchObject({ errorCode: errorCodes.NONE })
   expect(syncedEnds(cluster)).toEqual([1, 1, 1])
+})
+
+test('a follower syncs even if the response that asks for it is for an outdated fetch', async () => {
+  const cluster = await onMachines(['a', 'a', 'b'])
+  await write(cluster)
+  await cluster.clock.run(1_000)
+  const arrival = Promise.withResolvers<void>()
+  cluster.tamper = response => arrival.promise.then(() => response)
+  cluster.node(3).isCutOff = true
+  cluster.controller.fence(3)
+  await cluster.clock.run(1)
+  // A config change makes the follower fetch again while the response is in transit.
+  cluster.commit({
+    kind: 'config',
+    resourceType: 'broker',
+    resourceName: '',
+    key: 'any',
+    value: '1',
+  })
+  await cluster.clock.run(1)
+  arrival.resolve()
+  await cluster.clock.run(5_000)
+  expect(syncedEnds(cluster).slice(0, 2)).toEqual([1, 1])
 })

@@ -54,9 +54,7 @@ interface ReplicaFetcherOptions {
     requested: FetchPosition,
     result: ReplicaFetchResult,
   ) => ApplyResult
-  /**
-   * Handles a response for an outdated position, in which only the high watermark is still valid.
-   */
+  /** Handles a response for an outdated position, whose records are no longer valid. */
   readonly applyStale: (
     partition: Partition,
     follower: FollowerState,

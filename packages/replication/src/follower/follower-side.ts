@@ -373,9 +373,12 @@ export class FollowerSide {
   }
 
   /** A replica below the high watermark cannot join the ISR, so it catches up without syncing. */
-  #requireSync(partition: Partition, action: FollowerAction & { readonly kind: 'append' }): void {
-    const endOffset = Math.min(action.syncEndOffset, partition.logEndOffset)
-    if (endOffset <= partition.syncEndOffset || partition.logEndOffset < action.highWatermark)
+  #requireSync(
+    partition: Partition,
+    leader: Pick<ReplicaFetchResult, 'highWatermark' | 'syncEndOffset'>,
+  ): void {
+    const endOffset = Math.min(leader.syncEndOffset, partition.logEndOffset)
+    if (endOffset <= partition.syncEndOffset || partition.logEndOffset < leader.highWatermark)
       return
     partition.syncEndOffset = endOffset
     if (partition.fsyncsBeforeAck) this.#flusher.request(partition)
@@ -455,15 +458,16 @@ export class FollowerSide {
   }
 
   /**
-   * Takes the high watermark from a response to an outdated fetch position. That is safe: a
-   * response without a divergence shows that the logs matched up to that position, which stays true
-   * within a leader epoch.
+   * Takes the high watermark and the offset to sync from a response to an outdated fetch position,
+   * because the leader does not repeat them. That is safe: a response without a divergence shows
+   * that the logs matched up to that position, which stays true within a leader epoch.
    */
   #applyStale(partition: Partition, follower: FollowerState, result: ReplicaFetchResult): void {
     if (follower.comparison !== null) return
     if (result.errorCode !== errorCodes.NONE || result.diverging) return
-    if (result.leaderEpoch === follower.leaderEpoch)
-      this.#raiseHighWatermark(partition, follower, result.highWatermark)
+    if (result.leaderEpoch !== follower.leaderEpoch) return
+    this.#requireSync(partition, result)
+    this.#raiseHighWatermark(partition, follower, result.highWatermark)
   }
 
   #raiseHighWatermark(
