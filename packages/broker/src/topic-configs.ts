@@ -40,7 +40,10 @@ export function topicReplicaConfig(
   const topicImage = image.topicsByName.get(topicName)
   const build = (values: TopicConfig): TopicReplicaConfig => ({
     ...replicaConfig(values, producerIdExpirationMs(image, config, brokerId)),
-    syncsOnOneMachine: !isInMemory && !hasExplicitFlushConfig(image, config, brokerId, topicName),
+    // flush.messages=1 is no opt-out. It may come from this broker's config, which followers lack.
+    syncsOnOneMachine:
+      !isInMemory &&
+      (values.flushMessages === 1 || !hasExplicitFlushConfig(image, config, brokerId, topicName)),
   })
   if (isMigrating(topicImage)) {
     const suspended = { retentionMs: -1, retentionBytes: -1, uncleanLeaderElectionEnable: false }

@@ -14,6 +14,8 @@ async function syncsByDefault(cluster: TestCluster): Promise<boolean> {
 test.each([
   [{}, true],
   [{ 'log.flush.scheduler.interval.ms': '1000' }, true],
+  // The followers may lack this setting, and must not sync less than they would by default.
+  [{ 'log.flush.interval.messages': '1' }, true],
   [{ 'log.flush.interval.messages': unlimited }, false],
   [{ 'log.flush.interval.ms': '1000' }, false],
 ])('with the broker settings %j, the default sync is %s', async (properties, expected) => {

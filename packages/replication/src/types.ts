@@ -161,7 +161,7 @@ export interface TopicReplicaConfig {
   readonly allowsUncleanElection?: boolean
   /**
    * Whether acks=all writes are synced while the ISR is on one machine. An explicit flush setting
-   * turns this off.
+   * other than flush.messages=1 turns this off.
    */
   readonly syncsOnOneMachine?: boolean
   /** Present if the topic is tiered. `log` then has no retention limits. −1 means unlimited. */
