@@ -186,6 +186,21 @@ describe('configs', () => {
     expect(diffConfigs('orders', source, overrides(configs))).toEqual({ changes: [], problems: [] })
   })
 
+  test('a flush setting that would turn off the default sync is copied only from a topic', () => {
+    const copied = (source: Parameters<typeof translateConfigs>[1]) =>
+      translateConfigs('orders', source).configs
+    const redpanda = defaults({ 'flush.ms': 100 })
+    expect(translateConfigs('orders', redpanda)).toMatchObject({ droppedKeys: ['flush.ms'] })
+    expect(copied(redpanda)).toEqual({})
+    expect(copied(brokerValues({ 'flush.ms': 1000, 'flush.messages': 10_000 }))).toEqual({})
+    expect(copied(brokerValues({ 'flush.messages': 1 }))).toEqual({ 'flush.messages': '1' })
+    expect(copied(overrides({ 'flush.ms': 100 }))).toEqual({ 'flush.ms': '100' })
+    // A running mirror removes the override that an earlier release copied.
+    expect(diffConfigs('orders', redpanda, overrides({ 'flush.ms': 100 })).changes).toEqual([
+      ['flush.ms', null],
+    ])
+  })
+
   test('the target keeps its value if the source has a fence, an invalid value or none', () => {
     const source = [
       ...overrides({ ...fenceConfigs, 'segment.bytes': 1, 'retention.ms': 7 }),

@@ -46,6 +46,15 @@ const clusterSpecificKey = /^(?:remote\.|local\.retention\.|unclean\.)|\.throttl
 const isCopied = (key: string): boolean =>
   topicConfigs.has(key) && key !== minIsrKey && !clusterSpecificKey.test(key)
 
+/**
+ * As a topic override, any flush setting but `flush.messages=1` turns off the default sync of
+ * acks=all writes. Only an override on the source asks for that. Redpanda, for example, reports
+ * `flush.ms=100` for every topic, although it syncs those writes.
+ */
+const isImplicitSyncOptOut = ({ name, value, configSource }: ConfigEntry): boolean =>
+  configSource !== configSources.topic &&
+  (name === 'flush.ms' || (name === 'flush.messages' && value !== '1'))
+
 /** Translates a vendor's value. */
 export function configValue(configs: Configs, key: string): string | undefined {
   const value = configs.find(({ name }) => name === key)?.value ?? undefined
@@ -62,11 +71,12 @@ export function translateConfigs(topic: string, source: Configs) {
   const translations: string[] = []
   /** The target keeps its current value of these keys. */
   const heldKeys = new Set(isFenced(source) ? Object.keys(fenceConfigs) : [])
-  for (const { name, value, configSource } of source) {
+  for (const entry of source) {
+    const { name, value, configSource } = entry
     const defaultValue = topicConfigs.get(name)?.defaultValue ?? value
     const isSet = configSource !== configSources.default || value !== defaultValue
     if (name === minIsrKey || heldKeys.has(name) || !(isSet || alwaysCopiedKeys.has(name))) continue
-    if (!isCopied(name) || value === null) {
+    if (!isCopied(name) || value === null || isImplicitSyncOptOut(entry)) {
       droppedKeys.push(name)
       continue
     }
