@@ -7,7 +7,7 @@
  * no response). As in Kafka, broker loggers need IncrementalAlterConfigs.
  */
 import { type Steps } from '@trimaran/common'
-import { configKey } from '@trimaran/metadata'
+import { configKey, describeBrokerConfigs, minIsrKey, storedMinIsr } from '@trimaran/metadata'
 import { apis, type RequestOf } from '@trimaran/protocol'
 import { authorizeEach } from '../access/rules.ts'
 import {
@@ -44,6 +44,25 @@ export const alterConfigs = handler({
   errorResponse: failedResources,
 })
 
+/**
+ * A request must repeat `min.insync.replicas` to keep it. Forwarding that would record the value as
+ * an administrator's choice, and a default of 1 would then stay when brokers join.
+ */
+function repeatsMinIsr(
+  resourceType: number,
+  resourceName: string,
+  value: string,
+  context: AdminContext,
+): boolean {
+  const image = context.image()
+  if (storedMinIsr(image, resourceName).value !== value) return false
+  const kind = configResourceType(resourceType)
+  if (kind !== 'broker' || resourceName !== '') return kind === 'topic'
+  // The default is stored as 1 even where 2 applies, and a 1 is then a change.
+  const described = describeBrokerConfigs(image, context.config.properties, null)
+  return described.some(config => config.name === minIsrKey && config.value === value)
+}
+
 function* planChanges(
   { resourceType, resourceName, configs }: Resource,
   context: AdminContext,
@@ -56,6 +75,7 @@ function* planChanges(
   const changes: ConfigChange[] = []
   for (const { name, value } of configs) {
     if (value === null) return rejectedPlan(`Null value not supported for ${name}`)
+    if (name === minIsrKey && repeatsMinIsr(resourceType, resourceName, value, context)) continue
     changes.push({ name, operation: 'set', value })
   }
   const requestedKeys = new Set(configs.map(config => config.name))
