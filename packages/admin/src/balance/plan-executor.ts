@@ -40,6 +40,8 @@ export interface MoveOptions {
    * The replication throttle per broker and direction, in bytes per second. Null means no limit.
    */
   readonly throttle: number | null
+  /** Skips a partition whose replication factor has started to change since the plan. */
+  readonly keepsReplicationFactor?: boolean | undefined
   readonly onProgress: (progress: MoveProgress) => void
 }
 
@@ -92,15 +94,16 @@ async function removeThrottleIfIdle(client: ClusterClient): Promise<void> {
 }
 
 /**
- * Cancels the reassignments that remove a replica from one of these brokers, or all of them if
- * `ids` is null. Returns the number cancelled.
+ * Cancels the reassignments that remove a replica from one of these brokers, or from any if `ids`
+ * is null. Returns the number cancelled. Those that only add replicas continue: the controller may
+ * have started them, and would take their cancellation as a choice of the lower factor.
  */
 export async function cancelMoves(
   client: ClusterClient,
   ids: readonly number[] | null,
 ): Promise<number> {
-  const moves = [...(await listReassignments(client, null)).values()].filter(
-    ({ removing }) => ids === null || removing.some(id => ids.includes(id)),
+  const moves = [...(await listReassignments(client, null)).values()].filter(({ removing }) =>
+    removing.some(id => ids?.includes(id) ?? true),
   )
   if (moves.length > 0)
     requireAccepted(await cancelReassignments(client, moves), 'restored to its original replicas')
@@ -198,11 +201,14 @@ class PlanExecutor {
   async #start(planned: readonly PlannedMove[]): Promise<void> {
     if (planned.length === 0) return
     const current = await this.#readPartitions(planned)
-    // Skip a partition that has changed since planning: its topic may have been recreated.
-    const moves = planned.filter(move =>
-      isSameSet(current.get(toPartitionName(move))?.from ?? [], move.from),
-    )
-    const { throttle } = this.#options
+    const { throttle, keepsReplicationFactor = false } = this.#options
+    // Skip a partition that has changed since planning: its topic may have been recreated, or the
+    // controller may have started to add default replicas.
+    const moves = planned.filter(move => {
+      const { from = [], replicas = [] } = current.get(toPartitionName(move)) ?? {}
+      if (keepsReplicationFactor && replicas.length !== move.replicas.length) return false
+      return isSameSet(from, move.from)
+    })
     if (throttle !== null && bytesToCopy(moves) > 0) {
       await setThrottledReplicas(this.#client, moves)
       // Set the rates only once, so that `reassign --throttle` can change them during the run.

@@ -88,7 +88,9 @@ export const reassignWithProgress = (
   client: ClusterClient,
   moves: readonly PlannedMove[],
   options: ThrottleOptions,
-): Promise<void> => withProgress(options, moveOptions => executePlan(client, moves, moveOptions))
+  rules: Pick<MoveOptions, 'keepsReplicationFactor'> = {},
+): Promise<void> =>
+  withProgress(options, moveOptions => executePlan(client, moves, { ...moveOptions, ...rules }))
 
 /** Progress is one updating line in a terminal, and otherwise a line every ten seconds. */
 export async function withProgress(

@@ -89,7 +89,7 @@ async function runRebalance(client: ClusterClient, options: RebalanceOptions): P
   print(planText(planReport(layout, moves), options))
   let elected = 0
   if (!options.dryRun) {
-    await reassignWithProgress(client, moves, options)
+    await reassignWithProgress(client, moves, options, { keepsReplicationFactor: true })
     elected = await electPreferredLeaders(client, await readPartitions(client, null))
   }
   const plan = await balanceLogDirs(client, layout, moves, options)
