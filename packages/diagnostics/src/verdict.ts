@@ -12,6 +12,7 @@ import {
   quorumRackRiskText,
   rackRiskText,
   singleCopyRiskText,
+  unreplicatedRiskText,
   failureRiskText,
   type Finding,
   type HealthRuleName,
@@ -265,6 +266,7 @@ function withoutFindings(
     count === 1 ? 'The cluster has only one node, so it cannot tolerate a failure.' : risk,
     quorumRackRiskText(cluster),
     rackRiskText(cluster),
+    unreplicatedRiskText(cluster),
     singleCopyRiskText(cluster),
   ]
   const total = (snapshot?.topics ?? []).reduce((sum, { partitions }) => sum + partitions.length, 0)

@@ -25,6 +25,16 @@ test('the verdict warns of three replicas with min.insync.replicas=1', () => {
   expect(evaluateRunningCluster(view, []).risk).toMatch(/^orders-0 has min.insync.replicas=1/)
 })
 
+test('the verdict advises replicating a topic with one replica, and stays healthy', () => {
+  const view = viewOf({ replicas: [1], isr: [1] })
+  expect(evaluateRunningCluster(view, [])).toMatchObject({
+    status: 'healthy',
+    risk: expect.stringContaining('orders-0 has only one replica'),
+  })
+  const alone = { ...view, nodes: view.nodes.slice(0, 1) }
+  expect(evaluateRunningCluster(alone, []).risk ?? '').not.toContain('only one replica')
+})
+
 test('the verdict excuses only the new replicas of a reassignment, even without its event', () => {
   const verdict = isr => evaluateRunningCluster(viewOf({ isr, addingReplicas: [3] }), [])
   expect(verdict([1, 2]).status).toBe('healthy')

@@ -176,6 +176,20 @@ export function quorumRackRiskText({ snapshot, voters }: ClusterState): string |
 }
 
 /**
+ * Names the partitions that have one replica although there are other brokers. It is advice and not
+ * a finding, because nothing records whether an earlier release's topic is meant to be so.
+ */
+export function unreplicatedRiskText({ snapshot }: ClusterState): string | null {
+  // Dedicated controllers are not queried.
+  const brokers = snapshot?.nodes.filter(({ isResponsive }) => isResponsive !== null) ?? []
+  if (snapshot === null || brokers.length < 2) return null
+  const exposed = partitionsWhere(snapshot, ({ replicas }) => replicas.length === 1)
+  return exposed.length === 0
+    ? null
+    : `${partitionsWithVerb(exposed, 'has', 'have')} only one replica, so one lost disk loses records. Add replicas with trimaran reassign.`
+}
+
+/**
  * Names the partitions that have enough replicas for min.insync.replicas=2, but use 1. Their ISR
  * can shrink to one replica with no other eligible to lead, even in a clean shutdown of all nodes.
  */
