@@ -209,6 +209,19 @@ describe('when brokers join', () => {
     expect(brokers.factor('orders')).toBe(3)
   })
 
+  test('a cancellation while the new broker is cordoned only pauses the copy', async () => {
+    const brokers = await Brokers.of([1])
+    await brokers.create('orders')
+    await brokers.start(2)
+    await brokers.alter('broker', '2', 'cordoned.log.dirs', '*')
+    await brokers.cluster.reassign('orders', null)
+    await brokers.settle()
+    expect(brokers.factor('orders')).toBe(1)
+    await brokers.alter('broker', '2', 'cordoned.log.dirs', null)
+    await brokers.settle()
+    expect(brokers.factor('orders')).toBe(2)
+  })
+
   test('copies to a broker that is down do not hold up the other partitions', async () => {
     const brokers = await Brokers.of([1])
     await brokers.create('first', { partitionCount: concurrentReassignmentsMax })
