@@ -53,7 +53,8 @@ export function alterScramCredentials(
     return rejectRequest(tooManyItems('users'))
   if (added.length > 0) records.push(...decoyKeyRecordIfMissing(cluster))
   if (records.length > recordsPerOperationMax) return rejectRequest(tooManyRecords)
-  records.push(...tokenRemovals(image, records))
+  // The tokens go first, because a failover can cut off a change that needs a second entry.
+  records.unshift(...tokenRemovals(image, records))
   const results = [...byUser].map(([user, change]) => ({
     ...('kind' in change ? success : change),
     user,
@@ -63,7 +64,8 @@ export function alterScramCredentials(
 
 /**
  * Returns the records that delete the tokens of users who lose their last credential. A token would
- * otherwise let its deleted owner go on authenticating for days.
+ * otherwise let a deleted user go on authenticating for days. That includes a token that it has
+ * requested for another owner, because the requester receives the token's secret.
  */
 function tokenRemovals(image: Image, changes: readonly SecurityRecord[]): SecurityRecord[] {
   const deleted = new Set(
@@ -75,7 +77,7 @@ function tokenRemovals(image: Image, changes: readonly SecurityRecord[]): Securi
   )
   if (deleted.size === 0) return []
   return [...image.delegationTokens.values()]
-    .filter(({ owner }) => deleted.has(owner))
+    .filter(({ owner, requester }) => deleted.has(owner) || deleted.has(requester))
     .map(({ tokenId }) => ({ kind: 'removeDelegationToken', tokenId }))
 }
 

@@ -196,6 +196,22 @@ test('a request that would exceed the limit is rejected entirely (bound: ACLs)',
   expect(many.errorCode).toBe(POLICY_VIOLATION)
 })
 
+test('deleting a user deletes the tokens that it owns or has requested, and no others', async () => {
+  const cluster = await start()
+  await cluster.request('alterScramCredentials', { deletions: [], upsertions: [credential('eve')] })
+  for (const each of [
+    token('owned', { owner: 'User:eve' }),
+    token('requested', { requester: 'User:eve' }),
+    token('unrelated'),
+  ])
+    await cluster.request('createDelegationToken', each)
+  await cluster.request('alterScramCredentials', {
+    deletions: [{ name: 'eve', mechanism: 1 }],
+    upsertions: [],
+  })
+  expect([...cluster.image.delegationTokens.keys()]).toEqual(['unrelated'])
+})
+
 test('each user of a request gets one result, with the codes of Kafka', async () => {
   const cluster = await start()
   await cluster.request('alterScramCredentials', {
