@@ -72,10 +72,6 @@ export class BatchSender {
     this.#topic ??= await this.#client.topic(this.#options.topic, true)
   }
 
-  get topicId(): string | undefined {
-    return this.#topic?.topicId
-  }
-
   get partitionCount(): number {
     return this.#topic?.partitions.length ?? 1
   }

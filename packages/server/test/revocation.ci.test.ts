@@ -6,6 +6,7 @@ import { apis, encodeRequest, errorCodes } from '@trimaran/protocol'
 import { startCluster } from '@trimaran/testkit'
 import { afterAll, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { Audit } from '../../broker/src/access/audit.ts'
+import { RecordSender } from '../../console/src/records/record-sender.ts'
 
 vi.setConfig({ testTimeout: 60_000 })
 const [sha256, sha512] = ['SCRAM-SHA-256', 'SCRAM-SHA-512'] as const
@@ -203,6 +204,22 @@ describe('producing over HTTP', () => {
     const [{ errorCode, activeProducers }] = topics[0].partitions
     expect(errorCode).toBe(errorCodes.NONE)
     expect(activeProducers.length).toBeLessThanOrEqual(4)
+  })
+
+  test('a record is not taken for a duplicate after its topic was created again', async () => {
+    const topic = 'recreated'
+    await cluster.createTopic({ name: topic, partitions: 1 })
+    const stale = await admin.topic(topic)
+    await cluster.deleteTopic(topic)
+    await cluster.createTopic({ name: topic, partitions: 1 })
+    // The first request starts with the deleted topic's metadata, and retries on the new topic.
+    const lookup = vi.spyOn(admin, 'topic').mockResolvedValueOnce(stale)
+    onTestFinished(() => lookup.mockRestore())
+    const sender = new RecordSender()
+    const send = (text: string) =>
+      sender.send(admin, 'User:admin', { topic }, { key: null, value: Buffer.from(text) })
+    expect(await send('first')).toMatchObject({ error: null, offset: 0 })
+    expect(await send('second')).toMatchObject({ error: null, offset: 1 })
   })
 
   test("a user over its quota gets 429 until the quota is lifted, and others don't", async () => {

@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { type ClusterClient, type OutgoingRecord, partitionForKey } from '@trimaran/client'
 import { ConnectionError } from '@trimaran/client/errors'
 import { BatchSender, newProducerId } from '@trimaran/client/producer-id'
-import { apis, sequenceAfter } from '@trimaran/protocol'
+import { apis } from '@trimaran/protocol'
 import { TooManyRequests } from '../http-error.ts'
 
 const deliveryTimeoutMs = 10_000
@@ -21,15 +21,12 @@ const inFlightMax = 4
 const throttleCheckIntervalMs = 5_000
 /** The state of an idle user is dropped long before brokers expire its producer IDs (one day). */
 const idleMaxMs = 15 * 60_000
-/** A producer starts a new epoch beyond this many partitions, which take about 100 kB. */
-const sequencesMax = 1_000
 const epochMax = 32_767
 
 interface ProducerState {
   readonly producerId: number
-  producerEpoch: number
-  /** The next sequence number, by topic ID and partition. */
-  readonly sequences: Map<string, number>
+  /** The epoch for the next record. */
+  readonly producerEpoch: number
 }
 
 interface Target {
@@ -151,24 +148,15 @@ class UserSender {
       (record.key === null
         ? Math.floor(Math.random() * sender.partitionCount)
         : partitionForKey(record.key, sender.partitionCount))
-    const producer = this.#idleProducers.pop() ?? {
-      ...(await newProducerId(client, target.topic)),
-      sequences: new Map<string, number>(),
-    }
-    // Brokers of older Kafka versions report no topic ID.
-    const key = `${sender.topicId} ${target.topic} ${partition}`
-    const { producerId, producerEpoch, sequences } = producer
-    const baseSequence = sequences.get(key) ?? 0
-    const state = { producerId, producerEpoch, baseSequence }
-    const { baseOffset, error } = await sender.send(partition, [record], state)
-    sequences.set(key, sequenceAfter(baseSequence, 1))
-    // A failed record may still have been written, so its sequence number must not be used again
-    // in this epoch (KIP-360).
-    if (error !== null || sequences.size > sequencesMax) {
-      producer.producerEpoch++
-      sequences.clear()
-    }
-    if (producer.producerEpoch < epochMax) this.#idleProducers.push(producer)
+    const producer = this.#idleProducers.pop() ?? (await newProducerId(client, target.topic))
+    const { baseOffset, error } = await sender.send(partition, [record], {
+      ...producer,
+      baseSequence: 0,
+    })
+    // Each record has its own epoch (KIP-360), so only its own retry can be taken for a duplicate.
+    // Sequence numbers would go wrong after a failed record, or if a topic is created again.
+    const producerEpoch = producer.producerEpoch + 1
+    if (producerEpoch < epochMax) this.#idleProducers.push({ ...producer, producerEpoch })
     return { partition, offset: baseOffset, error }
   }
 }
