@@ -93,6 +93,7 @@ test('a new broker waits for a ZooKeeper that denies access, or that others may 
   for (const node of waiting) {
     const { reason } = await node.logged('new broker is waiting to join a cluster')
     expect(reason).toContain('remove zookeeper.connect')
+    expect(reason.includes('another broker on this machine')).toBe(node === waiting[0])
     const http = await node.logged('http served')
     const response = await fetch(`http://${host}:${http.port}/readyz`)
     expect([response.status, await response.text()]).toEqual([503, expect.stringContaining(reason)])

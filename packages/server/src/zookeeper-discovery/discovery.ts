@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { type Random, randomUuid } from '@trimaran/common'
+import { type LogEvent, type Random, randomUuid } from '@trimaran/common'
 import { type DiscoveryRole, rejectKafkaDataDirectory } from '@trimaran/config/data-directory'
 import type { ServerConfig } from '@trimaran/config/server-config'
 import {
@@ -56,7 +56,7 @@ export async function discoverCluster(
   const knownId = discovery.isIdGiven ? config.nodeId : stored.nodeId
   const knownClusterId = config.isClusterIdGiven ? config.clusterId : stored.clusterId
   const clusterId = knownClusterId ?? randomUuid(random)
-  const isOnlyLocalBroker = await lockLoopbackEnsemble(discovery.ensemble)
+  const isOnlyLocalBroker = await lockLoopbackEnsemble(discovery.ensemble, logEvent)
   const found =
     stored.isNew && ensemble !== null
       ? await findCluster({
@@ -113,12 +113,21 @@ export async function discoverCluster(
  * Returns true if the ensemble is on loopback, and this is the first running broker to use it.
  * Brokers that already have a cluster take the lock too, so that a new one does not start alone.
  */
-async function lockLoopbackEnsemble(address: EnsembleAddress | null): Promise<boolean> {
+async function lockLoopbackEnsemble(
+  address: EnsembleAddress | null,
+  logEvent: LogEvent,
+): Promise<boolean> {
   if (address === null || !isLoopbackEnsemble(address)) return false
   const names = new Set(address.servers.map(({ port }) => `zookeeper:${port}${address.chroot}`))
-  // Without a lock there is no proof. That must not stop a broker that needs none.
-  const locks = await Promise.allSettled([...names].map(tryMachineLock))
-  return locks.every(each => each.status === 'fulfilled' && each.value)
+  try {
+    return !(await Promise.all([...names].map(tryMachineLock))).includes(false)
+  } catch (error) {
+    // Without a lock there is no proof. That must not stop a broker that needs none.
+    logEvent('warn', 'cannot check whether other local brokers use the same zookeeper', {
+      error: (error as Error).message,
+    })
+    return false
+  }
 }
 
 interface Membership extends Pick<MemberContext, 'self' | 'clusterId'> {

@@ -6,7 +6,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { ClusterError, HostPort, LogEvent, NodeId } from '@trimaran/common'
 import { badConfig } from '@trimaran/config/notices'
-import type { DiscoveryConfig } from '@trimaran/config/zookeeper'
+import { type DiscoveryConfig, isLoopbackEnsemble } from '@trimaran/config/zookeeper'
 import { GrpcTransport } from '@trimaran/transport/grpc-transport'
 import type { LinkAuthenticator } from '@trimaran/transport/link-security/link-authenticator'
 import { type Hello, tryDecodeHello } from '@trimaran/transport/rpc/envelope'
@@ -203,18 +203,25 @@ const idInUse = ({ self, discovery }: FirstStart): ClusterError =>
       : `a running broker at ${discovery.connect} already has the ID ${self.nodeId}; give each broker its own broker.id, or each cluster its own path in zookeeper.connect`,
   )
 
-function unavailableText({ reason, zookeeper }: Unavailability, { discovery }: FirstStart): string {
-  const { connect, multiBrokerHint, suggestedVotersSetting } = discovery
+/** Returns a clause that says why the broker may not be alone, or '' if nothing suggests that. */
+function otherBrokersClause({ discovery, isOnlyLocalBroker }: FirstStart): string {
+  const { multiBrokerHint, ensemble } = discovery
+  if (multiBrokerHint !== null) return `, and ${multiBrokerHint} indicates that there are several`
+  return !isOnlyLocalBroker && ensemble !== null && isLoopbackEnsemble(ensemble)
+    ? ', which another broker on this machine seems to use'
+    : ''
+}
+
+function unavailableText({ reason, zookeeper }: Unavailability, start: FirstStart): string {
+  const { connect, suggestedVotersSetting } = start.discovery
   if (zookeeper === 'denied') {
     return (
       `ZooKeeper at ${connect} denies access (${reason}), and Trimaran connects to it without authentication or TLS. ` +
       `For a single broker, remove zookeeper.connect. For several, give every broker an empty data directory and the same ${suggestedVotersSetting}.`
     )
   }
-  const multiBrokerClause =
-    multiBrokerHint === null ? '' : `, and ${multiBrokerHint} indicates that there are several`
   return (
-    `New brokers discover each other through ZooKeeper at ${connect}${multiBrokerClause}. ZooKeeper is unavailable (${reason}). Start it. ` +
+    `New brokers discover each other through ZooKeeper at ${connect}${otherBrokersClause(start)}. ZooKeeper is unavailable (${reason}). Start it. ` +
     `A single broker does not need it: remove zookeeper.connect. To run several without it, give every broker an empty data directory and the same ${suggestedVotersSetting}.`
   )
 }
