@@ -1,8 +1,11 @@
 import { diagnose } from '@trimaran/admin/diagnosis'
 import { createTopics } from '@trimaran/admin/topics'
+import { EventHistory } from '@trimaran/diagnostics/event-history'
+import { computeHealth } from '@trimaran/diagnostics/health'
 import { evaluateRunningCluster } from '@trimaran/diagnostics/verdict'
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test } from 'vitest'
 import { formatStatus } from '../src/commands/cluster-status.ts'
+import { applyCheck } from '../src/commands/health-check.ts'
 import { describeRemoteCluster } from '../src/commands/remote-cluster-view.ts'
 import { verdictLines } from '../src/why/format.ts'
 import { sharedCluster } from '@trimaran/test-support/cli/fixtures'
@@ -15,6 +18,17 @@ const snapshotOf = (...nodes) => ({
   ...snapshot,
   nodes: nodes.map((node, index) => ({ ...snapshot.nodes[0], id: index + 1, ...node })),
   quorum: { voters: [1, 2, 3], hasLeader: true, missing: [] },
+})
+
+test.each([
+  ['nothing is missing', snapshot, undefined],
+  ['permissions hide evidence', snapshotOf({ unchecked: 'unauthorized' }, {}, {}), 4],
+  ['a node is Apache Kafka', snapshotOf({ unchecked: 'unsupported' }, {}, {}), 5],
+  ['the quorum was just recovered', { ...snapshot, quorumRecoveredAtMs: snapshot.nowMs }, 5],
+])('--check sets its exit code if %s', (_, observed, exitCode) => {
+  onTestFinished(() => void (process.exitCode = undefined))
+  applyCheck(computeHealth(observed, new EventHistory([])))
+  expect(process.exitCode).toBe(exitCode)
 })
 
 test('a degraded cluster with a warning is not described as working', () => {

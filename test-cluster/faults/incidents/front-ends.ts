@@ -37,7 +37,8 @@ async function check(...words: string[]): Promise<Summary> {
   const { stdout, stderr, code } = await command([...words, '--check', '--json'])
   if (stdout === '') throw new Error(stderr)
   const { verdict, health = verdict } = JSON.parse(stdout)
-  expect(code).toBe(health.rule === 'well' ? 0 : 4)
+  const failureCodes = health.rule === 'well' ? [4, 5] : [4]
+  expect(health.status === 'healthy' ? [0] : failureCodes).toContain(code)
   return health
 }
 

@@ -12,18 +12,20 @@ export interface Verdict {
 export type ReadVerdict = () => Promise<Verdict>
 
 const unhealthyExitCode = 4
+/** Exit code 5 raises no alarm either: no rule applies, but a crash has left some doubt. */
+const noAlarmExitCodes: readonly (number | null)[] = [0, 5]
 
 export async function readVerdict(connectionArguments: readonly string[]): Promise<Verdict> {
   const args = [builtCli, 'why', '--check', '--json', ...connectionArguments]
   const { code, stdout, stderr } = await run(process.execPath, args, { timeoutMs: 120_000 })
-  if (code !== 0 && code !== unhealthyExitCode)
+  if (!noAlarmExitCodes.includes(code) && code !== unhealthyExitCode)
     return { status: 'none', text: `exit code ${code}: ${stderr.trim()}` }
   const { verdict } = JSON.parse(stdout) as {
     verdict: { rule: string; sentence: string; why: string | null; unchecked: string[] }
   }
   const { rule, sentence, why, unchecked } = verdict
   const text = [`${rule}:`, sentence, why ?? '', ...unchecked].join(' ').trim()
-  return { status: code === 0 ? 'healthy' : 'unhealthy', text }
+  return { status: code === unhealthyExitCode ? 'unhealthy' : 'healthy', text }
 }
 
 /**

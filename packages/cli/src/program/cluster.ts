@@ -129,7 +129,7 @@ export const cluster = commandGroup(
         '-w, --watch [seconds]': 'refresh every second, or at this interval',
         '--exclude-internal': 'hide internal topics such as __consumer_offsets',
         '--check':
-          'exit code 4 if the cluster is unhealthy, or if missing permissions or responses hide its health',
+          'exit code 4 if the cluster is unhealthy, or if missing permissions or responses hide its health; 5 if its health is unknown for another reason',
         ...anyClusterOptions,
       },
       ignoredOptions: ({ watch }) => ({ check: watch !== undefined && 'with --watch' }),

@@ -27,7 +27,7 @@ export const why = defineCommand('why', {
     '--event <id>': 'explain one event, including its cause, data loss and impact',
     '-w, --watch': 'print new events until Ctrl-C',
     '--check':
-      'exit code 4 if the cluster is unhealthy, or if missing permissions or responses hide its health',
+      'exit code 4 if the cluster is unhealthy, or if missing permissions or responses hide its health; 5 if its health is unknown for another reason',
     ...clientOptions,
     [brokerFlags]: {
       ...brokers,
