@@ -311,10 +311,9 @@ describe.skipIf(!helmIsThere)('the chart', () => {
     }
   })
 
-  test.each([{ hooks: { checkConfig: false } }, { image: { tag: '0.7.0' } }])(
-    'checks no configuration with %j',
-    async values => expect(checksIn(await render(values))).toEqual([]),
-  )
+  test('checks no configuration with hooks.checkConfig=false', async () => {
+    expect(checksIn(await render({ hooks: { checkConfig: false } }))).toEqual([])
+  })
 
   test('limits retention only if the values do', async () => {
     expect(propertiesIn(await render({}))[0]).not.toContain('log.retention')
@@ -342,6 +341,7 @@ describe.skipIf(!helmIsThere)('the chart', () => {
 
   test.each([
     [{ replica: 5 }, 'replica'],
+    [{ image: { tag: '0.7.0' } }, 'this chart needs 0.8.0 or later'],
     [{ users: { shop: { acls: [{ allow: 'raed', topic: 'a' }] } } }, 'acls'],
     [{ replicas: 2, voters: 3 }, 'are voters and cannot be removed'],
     [{ resources: { limits: { memory: '0.25Gi' } } }, '512Mi or more'],

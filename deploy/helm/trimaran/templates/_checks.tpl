@@ -5,6 +5,10 @@
 {{- if not (regexMatch "^[a-z]([-a-z0-9]{0,38}[a-z0-9])?$" $name) -}}
   {{- fail (printf "%q is not a valid service name prefix; set fullnameOverride to at most 40 lowercase letters, digits and dashes, starting with a letter" $name) -}}
 {{- end -}}
+{{- /* An older node would keep one replica of each topic, and its hooks would skip some checks. */ -}}
+{{- if regexMatch "^v?0\\.[0-7]\\." (toString .Values.image.tag) -}}
+  {{- fail (printf "image.tag is %s, but this chart needs 0.8.0 or later; set image.tag=%s, or use the chart of that release" .Values.image.tag .Chart.AppVersion) -}}
+{{- end -}}
 {{- if and .Values.controllers.replicas .Values.voters -}}
   {{- fail "set only one of voters and controllers.replicas" -}}
 {{- end -}}

@@ -1,8 +1,8 @@
 {{- /*
 Runs `trimaran start --check` with the new image and each pool's configuration, so that an upgrade
-whose nodes would not start fails before any pod restarts. Images before 0.8.0 lack that option.
+whose nodes would not start fails before any pod restarts.
 */}}
-{{- if and (ne (toString .Values.hooks.checkConfig) "false") (not (regexMatch "^v?0\\.[0-7]\\." (toString .Values.image.tag))) }}
+{{- if ne (toString .Values.hooks.checkConfig) "false" }}
 {{- $name := include "trimaran.name" . }}
 {{- $hasCertManager := not (empty .Values.tls.certManager.issuerRef) }}
 {{- range $pool := include "trimaran.pools" . | fromJsonArray }}
