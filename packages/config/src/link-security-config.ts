@@ -4,6 +4,7 @@
  */
 import {
   type HostPort,
+  isWildcardHost,
   type Principal,
   type SecurityProtocol,
   usesSasl,
@@ -65,7 +66,7 @@ export interface LinkSecurityConfig {
   readonly isAnythingSecured: boolean
   /** A listener authenticates or there is an authorizer, so strangers must not become nodes. */
   readonly restrictsClients: boolean
-  /** Only processes on this machine can reach the ports that accept links. */
+  /** The ports that accept links are on loopback, and so are the controllers. */
   readonly isLoopbackOnly: boolean
   /**
    * The passwords with which nodes authenticate if both inter-node listeners are PLAINTEXT. Empty
@@ -184,9 +185,16 @@ function resolveNodeListener(
   }
 }
 
-/** Brokers that meet through ZooKeeper also accept links on a client listener. */
-const findLinkHosts = ({ nodeListener, discovery }: NodeTopology): string[] =>
-  [nodeListener.host, nodeListener.extraHost ?? [], discovery?.sharedListener?.host ?? []].flat()
+/** Returns the hosts on which the node accepts links, and those to which it first opens them. */
+function findLinkHosts(topology: NodeTopology): string[] {
+  const { nodeListener, discovery, isSoleVoter, controllers } = topology
+  // Brokers that meet through ZooKeeper also accept links on a client listener.
+  const bound = [nodeListener.extraHost ?? [], discovery?.sharedListener?.host ?? []].flat()
+  // A stranger who joins an open controller receives links from this node, wherever it listens.
+  const dialed = isSoleVoter ? [] : controllers.map(({ host }) => host)
+  // A connection to a wildcard address stays on this machine.
+  return [nodeListener.host, ...bound, ...dialed.filter(host => !isWildcardHost(host))]
+}
 
 function parseSecretFallback(
   properties: ReadonlyMap<string, string>,

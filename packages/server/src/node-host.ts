@@ -14,7 +14,7 @@ import type { NamedAddress, VoterAddress } from '@trimaran/config/listeners'
 import { threadCountMax } from '@trimaran/config/thread-count'
 import { InProcessRequests } from './in-process-requests.lazy.ts'
 import { GrpcLinks } from '@trimaran/transport/grpc-links'
-import { rejectsRemoteAnonymous } from './exposure/strangers.ts'
+import { knownBrokersOf, rejectsRemoteAnonymous } from './exposure/strangers.ts'
 import { InternalErrors } from './internal-errors.ts'
 import type { Journal } from './journal/journal.ts'
 import { metadataForLinks } from './node/stored-metadata.ts'
@@ -195,7 +195,7 @@ export class NodeHost {
         links => links.inject(socket),
         () => socket.destroy(),
       )
-    const image = () => node?.image ?? emptyImage
+    const knownBrokers = () => knownBrokersOf(node)
     const zeroCopy = new ZeroCopyFetch(new Settings(config.properties), logEvent)
     const listener: KafkaListener = new KafkaListener({
       ...(listenerName !== null && { nodes: { listenerName, grpc } }),
@@ -208,8 +208,8 @@ export class NodeHost {
       sendRegions: zeroCopy.sendRegions,
       acceptQueued: options.ownsProcess ? createAcceptQueued(logEvent) : undefined,
       isLoadingMetadata: () => node?.raft.isLoadingSnapshot === true,
-      connectionRules: connectionRules(config, image, logEvent),
-      rejectsRemoteAnonymous: name => rejectsRemoteAnonymous(config, image(), name),
+      connectionRules: connectionRules(config, () => node?.image ?? emptyImage, logEvent),
+      rejectsRemoteAnonymous: name => rejectsRemoteAnonymous(config, knownBrokers(), name),
       logEvent: namedLogger(logEvent, 'network'),
       clock: faults?.clock ?? clock,
       handle: faults ? (connection, frame) => faults.handle(connection, frame, requests) : handle,
@@ -218,7 +218,7 @@ export class NodeHost {
     const openingStorage = options.openStorage()
     const openingCopyGuard = openingStorage.then(storage => openCopyGuard(options, storage))
     const opening = [
-      openLinks(options, listener, { authenticator, sockets, image }, openingCopyGuard),
+      openLinks(options, listener, { authenticator, sockets, knownBrokers }, openingCopyGuard),
       listener.listen(),
       openingStorage,
       openingCopyGuard,

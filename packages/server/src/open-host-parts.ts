@@ -2,13 +2,13 @@
 import { must, randomUuid, namedLogger } from '@trimaran/common'
 import type { ObjectStore } from '@trimaran/common/object-store'
 import type { ObjectStoreConfig } from '@trimaran/config/object-store-config'
-import { type Image, Settings } from '@trimaran/metadata'
+import { Settings } from '@trimaran/metadata'
 import { isLoopback } from '@trimaran/security/origin-checks'
 import { authorizerDigest } from '@trimaran/transport/authorizer-digest'
 import { requireClosedDoors } from './exposure/decide.ts'
 import { type ExposedSocket, logExposure } from './exposure/exposure.ts'
 import { secureLinksHint } from './exposure/inter-node.ts'
-import { rejectsRemoteLinks } from './exposure/strangers.ts'
+import { type KnownBrokers, rejectsRemoteLinks } from './exposure/strangers.ts'
 import { LinkTiming } from '@trimaran/transport/link-state/link-timing'
 import { GrpcLinks } from '@trimaran/transport/grpc-links'
 import type { LinkAuthenticator } from '@trimaran/transport/link-security/link-authenticator'
@@ -64,7 +64,7 @@ export async function openExposure({ config, logEvent }: NodeHostOptions): Promi
 export function openLinks(
   { config, clusterId, clock, random, logEvent }: NodeHostOptions,
   listener: KafkaListener,
-  { authenticator, sockets, image }: OpenExposure & { readonly image: () => Image },
+  { authenticator, sockets, knownBrokers }: OpenExposure & { knownBrokers: () => KnownBrokers },
   copyGuard: Promise<CopyGuardHandle | null>,
 ): Promise<GrpcLinks> {
   const listen = must(
@@ -87,7 +87,11 @@ export function openLinks(
       config.voters.some(({ nodeId }) => nodeId !== config.nodeId),
     clients: socket => listener.accept(socket, servesKafka ? listen.name : null),
     admitsPlaintext: ({ remoteAddress }) => {
-      if (isLoopback(remoteAddress) || !rejectsRemoteLinks(config, image())) return true
+      if (isLoopback(remoteAddress)) return true
+      const known = knownBrokers()
+      if (!rejectsRemoteLinks(config, known)) return true
+      // This may be a member, which connects again.
+      if (!known.isComplete) return false
       rejections.warn('rejected an unauthenticated link from another machine', '', {
         remoteAddress,
         hint: secureLinksHint,

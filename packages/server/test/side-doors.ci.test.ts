@@ -13,7 +13,12 @@ import {
 import { describe, expect, test } from 'vitest'
 import { checkExposure, checkStartup } from '../src/exposure/check.ts'
 import { checkDoorsBeforeStart, requireClosedDoors } from '../src/exposure/decide.ts'
-import { rejectsRemoteAnonymous, rejectsRemoteLinks } from '../src/exposure/strangers.ts'
+import {
+  knownBrokersOf,
+  noBrokers,
+  rejectsRemoteAnonymous,
+  rejectsRemoteLinks,
+} from '../src/exposure/strangers.ts'
 
 const secret = { 'node.link.secret': 'a secret of all nodes' }
 const saslClients = protocols('PLAINTEXT', 'PLAINTEXT', 'SASL_PLAINTEXT')
@@ -101,6 +106,12 @@ const openDoors = [
       ...superUser,
       'initial.scram.credentials': 'SCRAM-SHA-512=[name=admin,password=a]',
     },
+    linkSettings,
+  ],
+  [
+    'links on loopback, but a controller on another machine',
+    'inter-node-open',
+    { ...scram, ...onLoopback, 'controller.quorum.voters': '1@127.0.0.1:1,2@controller-2:2' },
     linkSettings,
   ],
   [
@@ -223,40 +234,72 @@ describe('the running controllers', () => {
       await check(open.port, settings)
     },
   )
+
+  test('do not include the node itself, which start --check finds still running', async () => {
+    const { port } = await node(1, controllerOnly)
+    const config = configOf(1, {
+      ...plain('admin'),
+      listeners: `CLIENT://:0,INNER://:0,CONTROLLER://:${port}`,
+      'process.roles': 'broker,controller',
+      'controller.quorum.voters': '',
+      'controller.quorum.bootstrap.servers': `localhost:${port},localhost:1`,
+    })
+    await expect(checkDoorsBeforeStart(config)).resolves.toBeUndefined()
+  })
 })
 
-const imageWith = (securityProtocol: string, nodeHost = '127.0.0.1') => ({
-  ...emptyImage,
+const brokerWith = (securityProtocol: string, nodeHost = '127.0.0.1') => ({
+  isComplete: true,
   brokers: new Map([[4, { nodeHost, endpoints: [{ securityProtocol }] }]]),
 })
 
+const stillLoading = { ...noBrokers, isComplete: false }
+
 test.for([
-  ['no security', false, {}, emptyImage],
-  ['SASL clients', true, scram, emptyImage],
+  ['no security', false, {}, noBrokers],
+  ['SASL clients', true, scram, noBrokers],
   [
     'User:ANONYMOUS as a super user',
     true,
     { ...authorizer, 'super.users': 'User:ANONYMOUS' },
-    emptyImage,
+    noBrokers,
   ],
-  ['the opt-out', false, { ...scram, 'controller.listener.allow.anonymous': 'true' }, emptyImage],
-  ['a dedicated controller with a secret', true, { ...controllerOnly, ...secret }, emptyImage],
-  ['a dedicated controller of a SASL broker', true, controllerOnly, imageWith('SASL_SSL')],
-  ['a dedicated controller of an open broker', false, controllerOnly, imageWith('PLAINTEXT')],
+  ['the opt-out', false, { ...scram, 'controller.listener.allow.anonymous': 'true' }, noBrokers],
+  ['a dedicated controller with a secret', true, { ...controllerOnly, ...secret }, noBrokers],
+  ['a dedicated controller of a SASL broker', true, controllerOnly, brokerWith('SASL_SSL')],
+  ['a dedicated controller of a local TLS broker', true, controllerOnly, brokerWith('SSL')],
+  ['a dedicated controller of a remote TLS broker', false, controllerOnly, brokerWith('SSL', 'b')],
+  ['a dedicated controller that is loading', true, controllerOnly, stillLoading],
+  ['a dedicated controller of an open broker', false, controllerOnly, brokerWith('PLAINTEXT')],
 ] as const)(
   'with %s, rejecting remote anonymous clients at the controller port is %s',
-  ([, expected, settings, image]) => {
+  ([, expected, settings, known]) => {
     const config = configOf(1, settings)
-    expect(rejectsRemoteAnonymous(config, image, 'CONTROLLER')).toBe(expected)
-    expect(rejectsRemoteAnonymous(config, image, 'INNER')).toBe(false)
+    expect(rejectsRemoteAnonymous(config, known, 'CONTROLLER')).toBe(expected)
+    expect(rejectsRemoteAnonymous(config, known, 'INNER')).toBe(false)
   },
 )
 
-test('an open controller rejects remote links only if a broker has SASL and no member is remote', () => {
+test('an open controller rejects remote links only if a broker is secured and no member is remote', () => {
   const config = configOf(1, controllerOnly)
-  expect(rejectsRemoteLinks(config, imageWith('SASL_SSL'))).toBe(true)
-  expect(rejectsRemoteLinks(config, imageWith('PLAINTEXT'))).toBe(false)
-  expect(rejectsRemoteLinks(config, imageWith('SASL_SSL', 'broker-4'))).toBe(false)
+  expect(rejectsRemoteLinks(config, brokerWith('SASL_SSL'))).toBe(true)
+  expect(rejectsRemoteLinks(config, brokerWith('SSL'))).toBe(true)
+  expect(rejectsRemoteLinks(config, brokerWith('PLAINTEXT'))).toBe(false)
+  expect(rejectsRemoteLinks(config, brokerWith('SASL_SSL', 'broker-4'))).toBe(false)
   const optedOut = configOf(1, { ...controllerOnly, 'node.link.security': 'none' })
-  expect(rejectsRemoteLinks(optedOut, imageWith('SASL_SSL'))).toBe(false)
+  expect(rejectsRemoteLinks(optedOut, brokerWith('SASL_SSL'))).toBe(false)
+})
+
+test('an open controller on loopback accepts no remote links until it has applied its log', () => {
+  const rejects = (raft: object, settings = {}): boolean =>
+    rejectsRemoteLinks(
+      configOf(1, { ...controllerOnly, ...settings }),
+      knownBrokersOf({ image: emptyImage, raft }),
+    )
+  const restarted = { history: {}, status: { hasCaughtUp: false } }
+  expect(rejects(restarted)).toBe(true)
+  expect(rejects({ ...restarted, status: { hasCaughtUp: true } })).toBe(false)
+  expect(rejects({ ...restarted, history: null })).toBe(false)
+  // It needs the other voters to catch up.
+  expect(rejects(restarted, { 'controller.quorum.voters': '1@localhost:1,2@b:2' })).toBe(false)
 })

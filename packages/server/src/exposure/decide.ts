@@ -1,4 +1,6 @@
 /** Applies the table of side doors (doors.ts) to a node's configuration. */
+import type { HostPort } from '@trimaran/common'
+import { isLoopbackHost } from '@trimaran/config/listeners'
 import { badConfig } from '@trimaran/config/notices'
 import { hasSecret } from '@trimaran/config/secrets'
 import type { ServerConfig } from '@trimaran/config/server-config'
@@ -67,13 +69,20 @@ export async function checkDoorsBeforeStart(config: ServerConfig): Promise<void>
   const { links } = await requireClosedDoors(config)
   if (links.kind !== 'secured' || !dependsOnPeerSecurity(config)) return
   const voters = config.voters.filter(({ nodeId }) => nodeId !== config.nodeId)
-  const open = await findOpenPeers([...voters, ...config.bootstrapServers], links.methods)
+  const servers = config.bootstrapServers.filter(server => !isOwnAddress(config, server))
+  const open = await findOpenPeers([...voters, ...servers], links.methods)
   if (open.length === 0) return
   const addresses = open.map(({ host, port }) => formatHostPort(host, port)).join(', ')
   const message = `the controller at ${addresses} accepts links without authentication, so anyone who can reach it can bypass this node's authentication and ACLs`
   const door = finding('error', 'controller-open', message, { hint: secureLinksHint })
   if (decideDoor(door, config.links) === 'refuse') throw badConfig(describeDoor(door))
 }
+
+/** During `start --check`, the process that this configuration will replace responds there. */
+const isOwnAddress = ({ roles, nodeAdvertised }: ServerConfig, { host, port }: HostPort): boolean =>
+  roles.controller &&
+  port === nodeAdvertised.port &&
+  (host === nodeAdvertised.host || isLoopbackHost(host))
 
 /** Whether peers with a file that suits Kafka may have open links, which this node would reject. */
 export function dependsOnPeerSecurity(config: ServerConfig): boolean {

@@ -37,7 +37,9 @@ export function assessExposure(config: ServerConfig, links: LinkSecurity): Expos
     const socketFields = { listener: socket.name, address: addresses.join(', ') }
     const services = socket.services.map(service => {
       const { findings: socketFindings, ...protection } = assess(service, socket, config, links)
-      for (const each of isLoopback ? socketFindings.flatMap(adjustForLoopback) : socketFindings)
+      const adjust = (each: SecurityFinding) =>
+        isLoopback ? adjustForLoopback(each, config) : each
+      for (const each of socketFindings.flatMap(adjust))
         findings.push({ ...each, details: { ...socketFields, ...each.details } })
       return { service, ...protection }
     })
@@ -77,9 +79,10 @@ function assess(
  * Adjusts a finding for a socket that is bound to loopback only. Missing encryption is not
  * reported, because the traffic crosses no network. Errors become warnings, because local users and
  * sidecar proxies can still connect. Credentials that are not verified properly stay an error on
- * any address.
+ * any address, and so do open links to controllers on other machines.
  */
-function adjustForLoopback(original: SecurityFinding): SecurityFinding[] {
+function adjustForLoopback(original: SecurityFinding, { links }: ServerConfig): SecurityFinding[] {
+  if (original.id === 'inter-node-open' && !links.isLoopbackOnly) return [original]
   if (original.id === 'unencrypted') return []
   if (original.id === 'registry-plaintext-passwords') return []
   if (/^unverified-|^public-client-certificates$/.test(original.id)) return [original]

@@ -5,10 +5,10 @@ import { hasTrustStore } from '@trimaran/security/jvm-trust-store'
 import { createSettingsLookup } from '@trimaran/security/settings'
 import type { ServerConfig } from '@trimaran/config/server-config'
 import { findTokenRisks } from '@trimaran/config/token-risks'
-import { emptyImage, parseAuthorizerSettings } from '@trimaran/metadata'
+import { parseAuthorizerSettings } from '@trimaran/metadata'
 import { type Assessment, type SecurityFinding, finding, type Protection } from './protection.ts'
 import type { NodeSocket } from './sockets.ts'
-import { rejectsRemoteAnonymous } from './strangers.ts'
+import { noBrokers, rejectsRemoteAnonymous } from './strangers.ts'
 
 /** Assesses the Kafka protocol on a broker listener or on the controller listener. */
 export function assessKafka(config: ServerConfig, socket: NodeSocket): Assessment {
@@ -24,7 +24,7 @@ export function assessKafka(config: ServerConfig, socket: NodeSocket): Assessmen
     allowsAnonymous &&
     !isUnsigned &&
     socket.role === 'inter-node' &&
-    rejectsRemoteAnonymous(config, emptyImage, socket.name)
+    rejectsRemoteAnonymous(config, noBrokers, socket.name)
   const findings: SecurityFinding[] = []
   let authentication: Protection['authentication'] = 'required'
   if (usesSasl(protocol) && mechanisms.length === 0) authentication = 'closed'

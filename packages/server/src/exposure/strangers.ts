@@ -2,13 +2,44 @@
 import { usesSasl } from '@trimaran/common'
 import { isLoopbackHost } from '@trimaran/config/listeners'
 import type { ServerConfig } from '@trimaran/config/server-config'
-import { type Image, Settings } from '@trimaran/metadata'
+import { emptyImage, type Image, Settings } from '@trimaran/metadata'
+import type { ClusterNode } from '../node.ts'
 
 /** A dedicated controller's own file often shows no security, but the brokers' registrations do. */
-const hasSaslBroker = ({ brokers }: Image): boolean =>
-  [...brokers.values()].some(({ endpoints }) =>
-    endpoints.some(each => usesSasl(each.securityProtocol)),
-  )
+export interface KnownBrokers extends Pick<Image, 'brokers'> {
+  /** False while the node has stored metadata that it has not applied yet. */
+  readonly isComplete: boolean
+}
+
+export const noBrokers: KnownBrokers = { brokers: emptyImage.brokers, isComplete: true }
+
+/**
+ * A node without a metadata log has nothing to protect, and must hear from the members of an
+ * existing cluster before it bootstraps a new one.
+ */
+export const knownBrokersOf = (node: Pick<ClusterNode, 'image' | 'raft'> | null): KnownBrokers => ({
+  brokers: (node?.image ?? emptyImage).brokers,
+  isComplete: node !== null && (node.raft.status.hasCaughtUp || node.raft.history === null),
+})
+
+const protocolsOf = ({ brokers }: KnownBrokers) =>
+  [...brokers.values()].flatMap(({ endpoints }) => endpoints.map(each => each.securityProtocol))
+
+/**
+ * A secured broker on loopback links to peers without credentials, and cannot see that such a peer
+ * binds every interface. If all members are on this machine, that peer loses none of them by
+ * rejecting other machines. A registration does not show whether TLS verifies clients, so any TLS
+ * counts.
+ */
+function isSecuredLocalCluster(config: ServerConfig, known: KnownBrokers): boolean {
+  const { nodeAdvertised, links, roles } = config
+  const brokerHosts = [...known.brokers.values()].map(({ nodeHost }) => nodeHost)
+  if (![nodeAdvertised.host, ...links.controllerHosts, ...brokerHosts].every(isLoopbackHost))
+    return false
+  // A connection that is accepted before the registrations are known would stay open afterwards.
+  if (!known.isComplete && !roles.broker) return true
+  return protocolsOf(known).some(protocol => protocol !== 'PLAINTEXT')
+}
 
 /**
  * Whether the controller listener serves anonymous Kafka clients only on this machine. Nodes send
@@ -17,24 +48,19 @@ const hasSaslBroker = ({ brokers }: Image): boolean =>
  */
 export function rejectsRemoteAnonymous(
   config: ServerConfig,
-  image: Image,
+  known: KnownBrokers,
   listenerName: string,
 ): boolean {
   const { links, roles, properties } = config
   if (listenerName !== config.interNodePortListenerName) return false
   if (new Settings(properties).boolean('controller.listener.allow.anonymous')) return false
-  return links.restrictsClients || (!roles.broker && (links.isEnabled || hasSaslBroker(image)))
-}
-
-/**
- * Whether open links are accepted only from this machine. A secured broker on loopback links to
- * peers without credentials, and cannot see that such a peer binds every interface. If all members
- * are on this machine, that peer loses none of them by rejecting other machines.
- */
-export function rejectsRemoteLinks(config: ServerConfig, image: Image): boolean {
-  if (config.links.mode !== 'auto' || !hasSaslBroker(image)) return false
-  const brokerHosts = [...image.brokers.values()].map(({ nodeHost }) => nodeHost)
-  return [config.nodeAdvertised.host, ...config.links.controllerHosts, ...brokerHosts].every(
-    isLoopbackHost,
+  if (links.restrictsClients) return true
+  return (
+    !roles.broker &&
+    (links.isEnabled || protocolsOf(known).some(usesSasl) || isSecuredLocalCluster(config, known))
   )
 }
+
+/** Whether open links are accepted only from this machine. */
+export const rejectsRemoteLinks = (config: ServerConfig, known: KnownBrokers): boolean =>
+  config.links.mode === 'auto' && isSecuredLocalCluster(config, known)
