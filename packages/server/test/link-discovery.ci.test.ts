@@ -1,12 +1,19 @@
 import { once } from 'node:events'
 import { createServer } from 'node:net'
+import { loadConfig } from '@trimaran/config/server-config'
+import { scratchDirectory } from '@trimaran/test-support/scratch'
 import { closePeers } from '@trimaran/test-support/transport/peers'
 import { configOf, dial, node } from '@trimaran/test-support/transport/secured-peers'
 import { openLinkAuthenticator } from '@trimaran/transport/link-security/open-authenticator'
-import { afterEach, expect, test } from 'vitest'
+import { systemRandom } from '@trimaran/runtime/random'
+import { afterEach, expect, onTestFinished, test, vi } from 'vitest'
+import { discoverCluster } from '../src/zookeeper-discovery/discovery.ts'
+import { Ensemble } from '../src/zookeeper-discovery/ensemble.ts'
 import { findCluster } from '../src/zookeeper-discovery/first-start.ts'
 
 afterEach(closePeers)
+
+const directory = scratchDirectory()
 
 const secret = { 'node.link.secret': 'a secret of all nodes' }
 
@@ -33,4 +40,27 @@ test('a broker with a new disk adopts a cluster id only from an authenticated pe
   const member = await node(1, secret, { clusterId: ours })
   member.links.suggestAddresses([{ nodeId: 2, ...address }])
   expect(await found).toMatchObject({ role: 'joiner', clusterId: ours })
+})
+
+test('a secured broker without link credentials may bootstrap a cluster, but not join one', async () => {
+  const config = loadConfig({
+    overrides: {
+      'zookeeper.connect': '127.0.0.1:1',
+      listeners: 'SASL_PLAINTEXT://:0,PLAINTEXT://:0',
+      'sasl.enabled.mechanisms': 'SCRAM-SHA-512',
+      'log.dirs': directory,
+    },
+  })
+  onTestFinished(() => void vi.restoreAllMocks())
+  vi.spyOn(Ensemble.prototype, 'countKafkaBrokers').mockResolvedValue(0)
+  const discoverAs = (role: string) => {
+    const joinResult = { role, nodeId: 1002, clusterId: '4L6g3nShT-eMCtK--X86sw', brokerCount: 2 }
+    const step = { kind: 'start', joinResult }
+    vi.spyOn(Ensemble.prototype, 'updateRoster').mockResolvedValue({ step })
+    const stored = { isNew: true, role: null, nodeId: null, clusterId: null }
+    const ports = { random: systemRandom(), logEvent: () => {}, reportWait: () => {} }
+    return discoverCluster(config, config.discovery, stored, ports)
+  }
+  expect(await discoverAs('founder')).toMatchObject({ role: 'founder' })
+  await expect(discoverAs('joiner')).rejects.toThrow('the same node.link.secret')
 })

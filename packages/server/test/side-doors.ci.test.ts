@@ -5,6 +5,7 @@ import {
   authorizer,
   configOf,
   controllerOnly,
+  dial,
   login,
   node,
   protocols,
@@ -226,7 +227,7 @@ describe('the running controllers', () => {
     async ([, settings]) => {
       const open = await node(1, controllerOnly)
       await expect(check(open.port, settings)).rejects.toThrow(
-        /node\.link\.security=none .* node\.link\.secret/,
+        /node\.link\.security=\w+ accepts this risk.* node\.link\.secret/,
       )
       await check(open.port, { ...settings, ...secret, 'node.link.secret.fallback': 'true' })
       await check((await node(1, settings)).port, settings)
@@ -234,6 +235,20 @@ describe('the running controllers', () => {
       await check(open.port, settings)
     },
   )
+
+  test('are met by advice that keeps a broker linked to those not yet restarted', async () => {
+    const [open, running] = [await node(1, controllerOnly), await node(5, saslBroker)]
+    const { message } = await check(open.port, saslBroker).catch(thrown => thrown)
+    const named = (text: string) =>
+      Object.fromEntries(Array.from(text.matchAll(/([\w.]+)=(\w+)/g), each => each.slice(1)))
+    const [optOut, fix] = message.split('to fix it')
+    for (const remedy of [named(optOut), { ...secret, ...named(fix) }]) {
+      await check(open.port, { ...saslBroker, ...remedy })
+      const restarted = await node(4, { ...saslBroker, ...remedy })
+      expect(await dial(restarted, running)).toBe('linked')
+      restarted.links.close()
+    }
+  })
 
   test('do not include the node itself, which start --check finds still running', async () => {
     const { port } = await node(1, controllerOnly)

@@ -14,10 +14,10 @@ import {
   decideExposure,
   dependsOnPeerSecurity,
   type ExposureDecision,
+  openPeerAdvice,
 } from './decide.ts'
 import { describeDoor } from './doors.ts'
 import { type Exposure, logExposure } from './exposure.ts'
-import { secureLinksHint } from './inter-node.ts'
 import { type SecurityFinding, finding } from './protection.ts'
 
 /** The startup warning that this check reports as an error. */
@@ -53,9 +53,11 @@ export async function checkStartup(config: ServerConfig, source: string): Promis
   logExposure((await loadCredentials(config, collect)).exposure, collect)
   // Controllers that are down, and nodes that the file does not name, could not be asked.
   if (dependsOnPeerSecurity(config))
-    collect('warn', 'this node will not link to nodes whose links are not secured', {
-      hint: secureLinksHint,
-    })
+    collect(
+      'warn',
+      'this node will not link to nodes whose links are not secured',
+      openPeerAdvice(config),
+    )
   for (const mechanism of [...config.sasl.values()].flatMap(({ mechanisms }) => mechanisms)) {
     if (mechanism.name !== 'OAUTHBEARER') continue
     const { checkTokenVerifier } = await import('@trimaran/listener/token-verifier')

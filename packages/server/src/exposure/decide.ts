@@ -44,7 +44,7 @@ function findReasonToClose(
   if (loaded.kind === 'open' && isAlone && links.isAnythingSecured)
     return `this node is secured but has no inter-node credentials; ${secureLinksHint}`
   const door = findings.find(each => decideDoor(each, links) === 'close')
-  return door === undefined ? null : describeDoor(door)
+  return door === undefined ? null : `links are closed to avoid this problem: ${describeDoor(door)}`
 }
 
 /** Like `decideExposure`, but throws BAD_CONFIG if a door would stay open. */
@@ -74,9 +74,21 @@ export async function checkDoorsBeforeStart(config: ServerConfig): Promise<void>
   if (open.length === 0) return
   const addresses = open.map(({ host, port }) => formatHostPort(host, port)).join(', ')
   const message = `the controller at ${addresses} accepts links without authentication, so anyone who can reach it can bypass this node's authentication and ACLs`
-  const door = finding('error', 'controller-open', message, { hint: secureLinksHint })
+  const door = finding('error', 'controller-open', message, openPeerAdvice(config))
   if (decideDoor(door, config.links) === 'refuse') throw badConfig(describeDoor(door))
 }
+
+/**
+ * Brokers that authenticate each other must keep their credential during a rolling restart, or they
+ * cannot replicate with those that have not restarted yet.
+ */
+export const openPeerAdvice = ({ links }: ServerConfig): SecurityFinding['details'] =>
+  links.interBroker.protocol === 'PLAINTEXT'
+    ? { hint: secureLinksHint }
+    : {
+        hint: `${secureLinksHint}, and node.link.secret.fallback=true on the brokers, which restart first`,
+        optOut: 'node.link.security=accept',
+      }
 
 /** During `start --check`, the process that this configuration will replace responds there. */
 const isOwnAddress = ({ roles, nodeAdvertised }: ServerConfig, { host, port }: HostPort): boolean =>

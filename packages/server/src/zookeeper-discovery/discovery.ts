@@ -79,6 +79,9 @@ export async function discoverCluster(
       : { role: stored.role, nodeId: knownId ?? config.nodeId, clusterId, brokerCount: 1 }
   const { nodeId, brokerCount } = found
   const role = stored.isNew && brokerCount === 1 && found.role === 'founder' ? 'alone' : found.role
+  // A broker that gave up its links could never join, and would wait forever.
+  if (stored.isNew && role === 'joiner')
+    await requireClosedDoors({ ...config, links: { ...config.links, peers: 'some' } })
   const self = { nodeId, ...nodeAdvertised }
   // If inter-node traffic shares a client listener, the inter-node port is not needed, and its
   // default may be another broker's client port. A data directory from before ZooKeeper discovery
