@@ -98,8 +98,12 @@ test('a single node keeps its stored address, unless ZooKeeper may add peers', (
   expect(loadConfig({ overrides }).nodeAdvertised.host).toBe('host4')
 })
 
-const httpOf = overrides =>
-  loadConfig({ defaults: { 'http.listener': '0.0.0.0:0' }, overrides }).httpListener
+/** Only the container image has a default for the HTTP address. */
+const image = {
+  defaults: { 'http.listener': '0.0.0.0:0' },
+  environment: { TRIMARAN_CONTAINER: 'true' },
+}
+const httpOf = overrides => loadConfig({ ...image, overrides }).httpListener
 
 test('the default HTTP address follows the listeners, and an explicit one does not', () => {
   const listeners = 'PLAINTEXT://localhost:9092'
