@@ -55,7 +55,7 @@ function fieldsFor(groupId: string) {
 async function isDenied(user: string, api: string, version: number, request: object) {
   const client = cluster.client()
   Object.assign(client.connection, { principal: `User:${user}` })
-  const response = await client.call(apis[api], version, request)
+  const response = await cluster.runSlices(client.call(apis[api], version, request))
   return JSON.stringify(response).includes(`"errorCode":${errorCodes.GROUP_AUTHORIZATION_FAILED}`)
 }
 

@@ -133,14 +133,6 @@ test.each<[object, RegExp, object?]>([
   [withOauth, /^sasl.oauthbearer.jwks.endpoint.url is not set/],
   [{ ...withOauth, [urlKey]: 'http://a:secret@localhost/keys' }, /can be forged; use https/],
   [{ ...withOauth, [urlKey]: 'secret' }, /the URL must start with/],
-  [
-    {
-      ...withOauth,
-      [urlKey]: 'https://localhost/keys',
-      'sasl.oauthbearer.allow.unverified.issuer': 'false',
-    },
-    /expected.issuer must be set/,
-  ],
 ])(
   '%j prevents startup, and the message has no password',
   (overrides, message, environment = {}) => {

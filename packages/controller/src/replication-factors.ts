@@ -98,7 +98,9 @@ function* candidates(cluster: Cluster, brokerCount: number): IterableIterator<Na
       if (!internalTopics.has(each.topicName)) yield each
 }
 
-/** Picks the brokers for new replicas: in the least used rack, and then with the fewest replicas. */
+/**
+ * Picks the brokers for new replicas: in the least used rack, and then with the fewest replicas.
+ */
 class ReplicaPicker {
   readonly #brokers: ReadonlyMap<BrokerId, BrokerImage>
   readonly #targets: readonly BrokerImage[]

@@ -53,7 +53,7 @@ export function internalTopicKeys({ brokers }: Image): ReadonlyMap<string, Inter
 }
 
 /** Counts the brokers that may get new replicas. One that is down counts, because it may return. */
-export const uncordonedBrokerCount = (image: Image): number =>
+const uncordonedBrokerCount = (image: Image): number =>
   [...image.brokers.keys()].filter(id => !isCordoned(image, id)).length
 
 /** One replica per broker, up to three. */

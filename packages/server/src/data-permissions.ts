@@ -82,7 +82,7 @@ async function close(path: string): Promise<string | null> {
     await fs.chmod(path, mode & 0o7777 & ~othersBits)
     // Some mounts, such as those of SMB shares, accept the call and keep their fixed mode.
     const isClosed = ((await fs.stat(path)).mode & othersBits) === 0
-    return isClosed ? null : `the file system ignores chmod on ${path}`
+    return isClosed ? null : `the file system keeps the mode of ${path} fixed`
   } catch (error) {
     return (error as Error).message
   }

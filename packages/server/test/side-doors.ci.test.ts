@@ -152,6 +152,12 @@ const openDoors = [
     [issuer, { 'sasl.oauthbearer.allow.unverified.issuer': 'true' }],
   ],
   [
+    'no issuer, and its opt-out set to false',
+    'unverified-issuer',
+    { ...oauth, ...audience, 'sasl.oauthbearer.allow.unverified.issuer': 'false' },
+    [issuer],
+  ],
+  [
     'no audience',
     'unverified-audience',
     { ...oauth, ...issuer },

@@ -31,8 +31,9 @@ const saferValue: ReadonlyMap<string, (a: string, b: string) => string> = new Ma
 ])
 
 /**
- * The controller keeps its own bookkeeping in cluster-wide configs with this prefix. Clients neither
- * see nor change them. Every release preserves unknown broker configs, so they need no new format.
+ * The controller keeps its own bookkeeping in cluster-wide configs with this prefix. Clients
+ * neither see nor change them. Every release preserves unknown broker configs, so they need no new
+ * format.
  */
 export const controllerStatePrefix = 'controller.state.'
 

@@ -18,7 +18,7 @@ export interface Unavailability {
 }
 
 /** Other brokers may depend on a running ZooKeeper, even if this broker cannot use it. */
-export const isRunning = (zookeeper: Unavailability['zookeeper']): boolean =>
+const isRunning = (zookeeper: Unavailability['zookeeper']): boolean =>
   zookeeper === 'present' || zookeeper === 'denied'
 
 const stateByFailure: Readonly<Record<FailureKind, Unavailability['zookeeper']>> = {

@@ -1,0 +1,72 @@
+import { loadConfig } from '@trimaran/config/server-config'
+import { expect, test } from 'vitest'
+import { extractRedpandaArguments, translateRedpanda } from '../src/image/redpanda.ts'
+
+/** Any directory without Redpanda's files. */
+const root = import.meta.dirname
+
+const translate = (options: string, environment = {}) =>
+  translateRedpanda(extractRedpandaArguments(['redpanda', 'start', options]), environment, root)
+
+test('only the start command of Redpanda is recognized', () => {
+  expect(extractRedpandaArguments(['/usr/bin/rpk', 'redpanda start', '--smp 1'])).toEqual([
+    '--smp',
+    '1',
+  ])
+  for (const command of [[], ['start'], ['rpk', 'topic', 'list'], ['sh', '-c', 'redpanda start']])
+    expect(extractRedpandaArguments(command)).toBeNull()
+})
+
+test('redpanda start sets listeners and broker settings, and warns about other options', () => {
+  const command = translate(`--kafka-addr internal://0.0.0.0 --kafka-addr=external://[::1]:9093
+    --advertise-kafka-addr internal://auth-broker:9092,external://localhost:19092 --overprovisioned
+    --rpc-addr auth-broker:33146 --seeds auth-broker:33146 --node-id 0 --pandaproxy-addr :8082
+    --set redpanda.log_retention_ms=-1 --set=redpanda.enable_sasl=false`)
+  const config = loadConfig(command)
+  expect(config).toMatchObject({
+    nodeId: 0,
+    listeners: [
+      { name: 'INTERNAL', port: 9092 },
+      { name: 'EXTERNAL', host: '::1', port: 9093 },
+    ],
+    advertised: [
+      { host: 'auth-broker', port: 9092 },
+      { host: 'localhost', port: 19_092 },
+    ],
+    nodeListener: { host: '127.0.0.1', port: 33_146 },
+  })
+  expect(config.properties.get('log.retention.ms')).toBe('-1')
+  expect(command.notices[0].fields.options).toEqual([
+    '--overprovisioned',
+    '--pandaproxy-addr',
+    'enable_sasl',
+  ])
+})
+
+test.each([
+  ['', {}, { port: 9092 }],
+  ['--advertise-kafka-addr broker', {}, { host: 'broker', port: 9092 }],
+  ['', { REDPANDA_KAFKA_ADDRESS: '0.0.0.0:9094' }, { host: '127.0.0.1', port: 9094 }],
+])('redpanda start %s with %j advertises %j', (options, environment, address) => {
+  expect(loadConfig(translate(options, environment)).advertised).toMatchObject([address])
+})
+
+test.each([
+  ['--schema-registry-addr=:8085', {}, 'http://0.0.0.0:8085'],
+  [
+    '--schema-registry-addr internal://0.0.0.0:8081,external://0.0.0.0:18081',
+    {},
+    'http://0.0.0.0:8081,http://0.0.0.0:18081',
+  ],
+  ['', { REDPANDA_SCHEMA_REGISTRY_ADDRESS: '[::1]' }, 'http://[::1]:8081'],
+])('redpanda start %s with %j serves the schema registry at %s', (options, environment, urls) => {
+  const { properties } = loadConfig({ ...translate(options, environment), environment })
+  expect(properties.get('schema.registry.listener')).toBe(urls)
+})
+
+test.each([
+  ['', 8081],
+  ['--set schema_registry.schema_registry_api[0].address=127.0.0.1', null],
+])('the default registry port of redpanda start %s is %s', (options, port) => {
+  expect(translate(options).defaultRegistryPort).toBe(port)
+})
