@@ -1,16 +1,18 @@
 import type { Steps } from '@trimaran/common'
+import {
+  alterPartitionReassignments,
+  decideMembership,
+  updateFeatures,
+} from './administration.lazy.ts'
 import { alterPartition } from './alter-partition.ts'
 import { unregisterBroker } from './brokers.ts'
 import type { Cluster, Command, Decision, ChangeStep } from './cluster.ts'
 import { alterConfigs } from './configs.ts'
 import { replicasDeleted } from './deletion.ts'
 import { electLeaders, reportReplicas } from './elections.ts'
-import { updateFeatures } from './features.ts'
 import { alterMirrors } from './mirror.lazy.ts'
 import type { MutationQuotas } from './mutation-quotas.ts'
 import { allocateProducerIds } from './producer-ids.ts'
-import { decideMembership } from './raft-voters.ts'
-import { alterPartitionReassignments } from './reassignments.ts'
 import { decideSecurity } from './security.ts'
 import type { RequestKind, ResponseOf } from './term.ts'
 import { decideTier } from './tiering.lazy.ts'

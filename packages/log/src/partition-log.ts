@@ -47,11 +47,8 @@ import {
 } from './segment/lookups.ts'
 import { type ReadTask, readSync } from './segment/reading.ts'
 import type { ReadLimits } from './segment/segment.ts'
-import {
-  type TruncationOptions,
-  type QuarantinedTail,
-  quarantineTail,
-} from './quarantine/quarantined-tail.ts'
+import type { TruncationOptions, QuarantinedTail } from './quarantine/quarantined-tail.ts'
+import { quarantineTail } from './recovery.lazy.ts'
 import { truncateAt, prepareTruncation, truncateFully } from './truncation.ts'
 
 /**

@@ -17,7 +17,7 @@ import {
 } from '@trimaran/common'
 import type { LogState } from '../log-state.ts'
 import { PartitionLog } from '../partition-log.ts'
-import { Salvage } from '../recovery/salvage.ts'
+import { Salvage } from '../recovery.lazy.ts'
 import type { Stray } from '../quarantine/stray-directories.ts'
 import type { StrayReason } from '../quarantine/stray-metadata.ts'
 import { type CheckpointEntry, formatCleanShutdown } from './checkpoints.ts'

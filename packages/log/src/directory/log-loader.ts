@@ -1,15 +1,16 @@
 import { ClusterError, partitionKey } from '@trimaran/common'
 import type { LogState } from '../log-state.ts'
 import type { PartitionLog } from '../partition-log.ts'
-import { quarantineSuperseded, resolveSegmentsBelowStart } from '../recovery/leftover-segments.ts'
-import { isLogReadable } from '../recovery/readability-probe.ts'
-import { CorruptLogError } from '../recovery/readable-log-state.ts'
 import {
   computePreviousEndOffset,
-  type LogCheckpoints,
+  describeUnreadableLog,
+  isLogReadable,
   openLogState,
-} from '../recovery/recovery.ts'
-import { describeUnreadableLog } from '../recovery/unreadable-log.ts'
+  quarantineSuperseded,
+  resolveSegmentsBelowStart,
+} from '../recovery.lazy.ts'
+import { CorruptLogError } from '../recovery/readable-log-state.ts'
+import type { LogCheckpoints } from '../recovery/recovery.ts'
 import { type FileRange, ReadError } from '../segment/read-error.ts'
 import { StartMarker } from '../segment/start-marker.ts'
 import type { LogContext, LogDescriptor, PartitionLogView } from './context.ts'

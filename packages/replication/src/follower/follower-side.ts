@@ -13,7 +13,7 @@ import type { Partition } from '../partition.ts'
 import { type ApplyResult, ReplicaFetcher, type FetcherServices } from './fetcher.ts'
 import { type FetchPosition, type FollowerAction, FollowerState } from './follower-state.ts'
 import { type TruncationRequest, LogTruncator, type LogTruncatorServices } from './log-truncator.ts'
-import { LogComparison } from './log-comparison.ts'
+import { LogComparison } from '../repair.lazy.ts'
 import type { UnverifiedLogs } from './unverified-logs.ts'
 import {
   hasAllDeletions,
