@@ -344,7 +344,9 @@ test.for([
   ['if the peer is a broker', {}, [1]],
 ])('a broker does not dial in plaintext %s', async ([, settings, brokers]) => {
   const broker = await node(brokerOnly, { ...ssl, ...one, ...settings }, { brokers })
-  expect(await dial(broker, await node(1, {}))).toMatch(/give the peer the same ssl.\* keys/)
+  expect(await dial(broker, await node(1, {}))).toMatch(
+    /give the peer the same ssl.\* keys.*running cluster, set node.link.security=accept/,
+  )
 })
 
 const scram = {
