@@ -41,7 +41,7 @@ test('the replicas of an unmounted directory stay offline until it returns (KAFK
 })
 
 test('an empty replacement of the last in-sync replica does not lead (S1)', async () => {
-  const nodes = await TwoDisks.start()
+  const nodes = await TwoDisks.start(3, {}, { 'min.insync.replicas': '1' })
   for (const id of [2, 3]) nodes.failSecond(id)
   expect(await nodes.send('orders', 'd')).toBe(0)
   await nodes.stop(1)
