@@ -3,7 +3,7 @@
  * delete that data days later, long after anyone has read the startup log.
  */
 import { effectiveTopicConfig, emptyImage, Settings } from '@trimaran/metadata'
-import { editDistance, kindOfKey, normalizeKey, typosMax } from './known-keys.ts'
+import { kindOfKey, normalizeKey, resembles } from './known-keys.ts'
 import { splitList } from './listeners.ts'
 import { badConfig } from './notices.ts'
 
@@ -31,9 +31,6 @@ export function rejectIgnoredRetention(properties: ReadonlyMap<string, string>):
     )
   }
 }
-
-const resembles = (name: string, ...keys: readonly string[]): boolean =>
-  keys.some(key => editDistance(name, normalizeKey(key)) <= typosMax)
 
 /**
  * Returns the valid setting that keeps the data, or null if nothing would be deleted early. A topic

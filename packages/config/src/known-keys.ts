@@ -168,6 +168,10 @@ export const typosMax = 2
 /** Removes the differences in case and separators, which do not count as typos. */
 export const normalizeKey = (key: string): string => key.toLowerCase().replaceAll(/[^a-z\d]/g, '')
 
+/** Whether `name` is one of the keys, apart from typos. */
+export const resembles = (name: string, ...keys: readonly string[]): boolean =>
+  keys.some(key => editDistance(normalizeKey(name), normalizeKey(key)) <= typosMax)
+
 export function editDistance(a: string, b: string): number {
   let previous = Array.from({ length: b.length + 1 }, (_, index) => index)
   for (let row = 1; row <= a.length; row++) {

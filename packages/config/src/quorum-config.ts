@@ -7,6 +7,7 @@ import {
   mustJoinQuorum,
   readFormatArguments,
 } from './format-arguments.ts'
+import { kindOfKey, resembles } from './known-keys.ts'
 import {
   splitList,
   optionalAddress,
@@ -125,6 +126,11 @@ function doubtWithoutQuorum(
     return parseEnsemble(zookeeper) === null
       ? doubt(`zookeeper.connect is set to '${zookeeper}', which is not host:port,…/path`)
       : undefined
+  for (const [key, value] of properties) {
+    if (value === '' || kindOfKey(key) === 'known') continue
+    const intended = [votersKey, serversKey, 'zookeeper.connect'].find(each => resembles(key, each))
+    if (intended !== undefined) return doubt(`${key} looks like a misspelling of ${intended}`)
+  }
   if (mustJoin) return doubt('This node has --no-initial-controllers')
   const formatted = initialControllers(readFormatArguments(properties), formatSource)
   if (formatted?.some(voter => voter.nodeId !== nodeId))

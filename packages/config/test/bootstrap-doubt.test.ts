@@ -21,6 +21,7 @@ test.each([
   [{ [voters]: '1@a:9093', 'node.id': '1' }],
   [{ [voters]: '1@localhost:9093' }],
   [{ 'node.ordinal': 'kafka-0' }],
+  [{ 'bootstrap.servers': 'a:9092', 'controller.quorum.voter': '' }],
 ])('%j %s declares the first node', (settings, formatArguments?: string) => {
   const config = load(settings, formatArguments)
   expect(config.voters).toHaveLength(1)
@@ -35,6 +36,10 @@ test.each([{ [servers]: 'a:9093' }, { [voters]: '1@a:9093' }])(
 test.each([
   [{ 'node.ordinal': 'kafka-1' }, '', 'pod 1'],
   [{ 'zookeeper.connect': 'tcp://a:2181' }, '', 'zookeeper.connect'],
+  [{ 'controller.quorum.bootstrap.server': 'a:9093' }, '', `misspelling of ${servers}`],
+  [{ 'controller.qourum.voters': '1@a:9093,2@b:9093' }, '', `misspelling of ${voters}`],
+  [{ 'zookeper.connect': 'a:2181' }, '', 'misspelling of zookeeper.connect'],
+  [{ 'zookeeper.conect': 'a:2181' }, '', 'misspelling of zookeeper.connect'],
   [{}, '--no-initial-controllers', '--no-initial-controllers'],
   [{}, '--initial-controllers 1@a:9093,2@b:9093', '--initial-controllers'],
 ])('%j %s refers to peers without locating them', (settings, formatArguments, evidence) => {
