@@ -72,7 +72,7 @@ const remediesOf = ({ remedies }) => remedies.map(({ text }) => text).join(' ')
 const offline = 'Log directory disk2 of node 1 is offline.'
 
 test('a failed directory is named with its effect and its fix', async () => {
-  const nodes = await Cluster.withReplicas([1, 2, 3])
+  const nodes = await Cluster.withReplicas([1, 2, 3], { 'min.insync.replicas': '1' })
   expect(nodes.verdict().status).toBe('healthy')
   await nodes.failDisk()
   for (const verdict of [
