@@ -200,6 +200,19 @@ export class Partition implements HostedPartition {
     return this.syncEndOffset > 0 && this.log.syncedEndOffset < this.syncEndOffset
   }
   /**
+   * True while a restarted leader syncs the records of its previous process. Its high watermark is
+   * then still that of the checkpoint, and can be below acknowledged records.
+   */
+  get isSyncingInheritedRecords(): boolean {
+    if (!this.isHighWatermarkFromCheckpoint || this.leading === null) return false
+    const { epochStartOffset } = this.leading
+    return (
+      this.#highWatermark < epochStartOffset &&
+      this.fsyncsBeforeAck &&
+      this.log.syncedEndOffset < epochStartOffset
+    )
+  }
+  /**
    * The end of the records that this replica may count as stored: toward the high watermark as a
    * leader, or by fetching past them as a follower. These records are written to disk, or fsynced
    * if that is required.

@@ -1,23 +1,26 @@
 import { errorCodes } from '@trimaran/protocol'
 import { expect, test, vi } from 'vitest'
 import {
+  Cluster,
   replicaConfig,
   startedCluster,
+  topicId,
   watch,
 } from '@trimaran/test-support/replication/replica-cluster'
 
 const defaults = replicaConfig()
 
-/** Starts three brokers with the default flush policy. Broker 1 leads. */
-function onMachines(machines: readonly (string | null)[], syncsOnOneMachine = true) {
+function configOn(machines: readonly (string | null)[], syncsOnOneMachine = true) {
   const topic = (...args: Parameters<typeof defaults.topic>) => ({
     ...defaults.topic(...args),
     syncsOnOneMachine,
   })
-  return startedCluster({ ...defaults, topic, machines })
+  return { ...defaults, topic, machines }
 }
 
-type Cluster = Awaited<ReturnType<typeof startedCluster>>
+/** Starts three brokers with the default flush policy. Broker 1 leads. */
+const onMachines = (...args: Parameters<typeof configOn>) => startedCluster(configOn(...args))
+
 const syncedEnds = (cluster: Cluster) => [1, 2, 3].map(id => cluster.log(id).syncedEndOffset)
 
 async function write(cluster: Cluster, acks: -1 | 0 | 1 = -1, leader = 1) {
@@ -180,4 +183,28 @@ test('a follower syncs even if the response that asks for it is for an outdated 
   arrival.resolve()
   await cluster.clock.run(5_000)
   expect(syncedEnds(cluster).slice(0, 2)).toEqual([1, 1])
+})
+
+test('after a kill, no consumer takes the checkpoint for the end while the log is synced', async () => {
+  const config = configOn(['a', 'a', 'a'])
+  const killed = new Cluster(config)
+  await killed.start([[1]])
+  await write(killed, 1)
+  const cluster = new Cluster(config, killed)
+  // A log whose topic is not in a broker's first metadata is a stray.
+  const publishers = cluster.controller.publishers.splice(0)
+  for (const node of cluster.nodes) node.brokerEpoch = cluster.controller.register(node.id)
+  cluster.controller.publishers.push(...publishers)
+  const endSyncs = cluster.node(1).disk.hold('syncs')
+  cluster.controller.createTopic(topicId, 'orders', [[1]])
+  await cluster.clock.run(10)
+
+  const brief = watch(cluster.read(1, 0, { maxWaitMs: 10 }))
+  const waiting = watch(cluster.read(1, 0, { maxWaitMs: 500 }))
+  await cluster.clock.run(100)
+  expect(brief.value).toMatchObject({ errorCode: errorCodes.OFFSET_NOT_AVAILABLE })
+  expect(waiting.value).toBeUndefined()
+  endSyncs()
+  await cluster.clock.run(10)
+  expect(waiting.value).toMatchObject({ errorCode: errorCodes.NONE, highWatermark: 1 })
 })

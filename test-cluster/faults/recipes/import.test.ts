@@ -117,7 +117,7 @@ test.runIf(hasKcat)(
       (await runOk('kcat', ['-C', '-e', '-q', '-t', topic, ...bootstrap])).stdout
     await expect.poll(listing, { timeout: 40_000, interval: 300 }).toMatch(/isrs: \d,\d/)
     expect(await consume('orders')).toBe('a\nb\nc\n')
-    const elect = 'elect --type unclean --topic single --partition 0'.split(' ')
+    const elect = 'elect --type unclean --topic single --partition 0 --yes'.split(' ')
     await runOk(process.execPath, [cliMain, ...elect, ...bootstrap])
     expect(await consume('single')).toBe('b\nc\n')
 

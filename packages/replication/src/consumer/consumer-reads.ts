@@ -431,6 +431,8 @@ export class ConsumerReads {
     if (fetchOffset > log.logEndOffset) return this.#failed(part, errorCodes.OFFSET_OUT_OF_RANGE)
     const reader = request.isolation
     const endOffset = visibleEndOffset(partition, reader)
+    if (fetchOffset >= endOffset && partition.isSyncingInheritedRecords)
+      return toResult(partition, endNotYetKnown)
     const getsNothing = fetchOffset >= endOffset || (maxBytes + regionBytes === 0 && !isFirst)
     if (getsNothing && fetchOffset >= localReadStart(partition))
       return toResult(partition, reader === 'readCommitted' ? noCommittedRecords : noRecords)
@@ -555,6 +557,12 @@ export function copyIfSparse(view: Uint8Array): Uint8Array {
 
 const noRecords: SourceResult = { records: emptyBytes, abortedTransactions: null }
 const noCommittedRecords: SourceResult = { records: emptyBytes, abortedTransactions: [] }
+/** An empty result would tell a consumer that it has read everything. Clients retry this error. */
+const endNotYetKnown: SourceResult = {
+  ...noRecords,
+  errorCode: errorCodes.OFFSET_NOT_AVAILABLE,
+  waitsFor: 'disk',
+}
 
 function toResult(partition: Partition, read: SourceResult): FetchResult {
   const { errorCode = errorCodes.NONE, records, abortedTransactions, waitsFor } = read
