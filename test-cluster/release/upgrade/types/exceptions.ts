@@ -13,6 +13,10 @@ export const exceptions = [
     reason: 'They expose internal components. The status that these report is still checked.',
   },
   {
+    names: ['ClusterNodeOptions.objectStoreProblem'],
+    reason: 'The manual never had it. Invalid store settings prevent startup.',
+  },
+  {
     names: ['SaslServices.image'],
     reason: 'Only the credentials of an image are declared. A program passes `node.image`.',
   },
