@@ -153,13 +153,21 @@ test('a replica on another machine does not count while a reassignment may remov
 
 test('no unsynced write is committed until the sync marker is gone', async () => {
   const syncMarker = { mayExist: true, create: vi.fn<() => void>(), revoke: vi.fn<() => void>() }
-  const cluster = await startedCluster({ ...defaults, syncMarker })
+  const cluster = await startedCluster({ ...configOn(['a', 'a', 'b']), syncMarker })
   expect(syncMarker.revoke).not.toHaveBeenCalled()
   await write(cluster)
   expect(syncMarker.revoke).toHaveBeenCalled()
   syncMarker.mayExist = false
   expect((await write(cluster)).value).toMatchObject({ errorCode: errorCodes.NONE })
   expect(syncedEnds(cluster)).toEqual([1, 1, 1])
+})
+
+test('a topic that opts out removes the marker early, so that its first write needs no sync', async () => {
+  const syncMarker = { mayExist: true, create() {}, revoke: () => (syncMarker.mayExist = false) }
+  const cluster = await startedCluster({ ...configOn(['a', 'a', 'a'], false), syncMarker })
+  expect(syncMarker.mayExist).toBe(false)
+  expect((await write(cluster)).value).toMatchObject({ errorCode: errorCodes.NONE })
+  expect(syncedEnds(cluster)).toEqual([0, 0, 0])
 })
 
 test('a follower syncs even if the response that asks for it is for an outdated fetch', async () => {

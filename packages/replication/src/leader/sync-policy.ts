@@ -61,11 +61,16 @@ export class SyncPolicy {
    */
   syncEndOffset(partition: Partition, isrState: IsrState): Offset {
     const { acksAllEndOffset, syncEndOffset, config } = partition
+    if (config.syncsOnOneMachine !== true) {
+      // A new leader gets here before its first write, which would have to sync beside the marker.
+      this.#revokeMarker(partition)
+      return syncEndOffset
+    }
     if (acksAllEndOffset <= syncEndOffset) return syncEndOffset
-    const spread = config.syncsOnOneMachine === true ? this.#spread(partition, isrState) : null
+    const spread = this.#spread(partition, isrState)
     if (spread === 'one') return acksAllEndOffset
     // Inherited records may be unsynced, so the marker would be wrong for this partition too.
-    if (spread !== 'undecided') this.#revokeMarker(partition)
+    if (spread === 'several') this.#revokeMarker(partition)
     return syncEndOffset
   }
 
