@@ -210,7 +210,10 @@ test('after a kill, no consumer takes the checkpoint for the end while the log i
   const brief = watch(cluster.read(1, 0, { maxWaitMs: 10 }))
   const waiting = watch(cluster.read(1, 0, { maxWaitMs: 500 }))
   await cluster.clock.run(100)
-  expect(brief.value).toMatchObject({ errorCode: errorCodes.OFFSET_NOT_AVAILABLE })
+  expect(brief.value).toMatchObject({
+    errorCode: errorCodes.OFFSET_NOT_AVAILABLE,
+    highWatermark: -1,
+  })
   expect(waiting.value).toBeUndefined()
   endSyncs()
   await cluster.clock.run(10)

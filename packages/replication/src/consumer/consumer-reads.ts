@@ -431,8 +431,9 @@ export class ConsumerReads {
     if (fetchOffset > log.logEndOffset) return this.#failed(part, errorCodes.OFFSET_OUT_OF_RANGE)
     const reader = request.isolation
     const endOffset = visibleEndOffset(partition, reader)
+    // librdkafka takes a high watermark at its position for the end, even beside an error code.
     if (fetchOffset >= endOffset && partition.isSyncingInheritedRecords)
-      return toResult(partition, endNotYetKnown)
+      return { ...this.#failed(part, errorCodes.OFFSET_NOT_AVAILABLE), waitsFor: 'disk' }
     const getsNothing = fetchOffset >= endOffset || (maxBytes + regionBytes === 0 && !isFirst)
     if (getsNothing && fetchOffset >= localReadStart(partition))
       return toResult(partition, reader === 'readCommitted' ? noCommittedRecords : noRecords)
@@ -557,12 +558,6 @@ export function copyIfSparse(view: Uint8Array): Uint8Array {
 
 const noRecords: SourceResult = { records: emptyBytes, abortedTransactions: null }
 const noCommittedRecords: SourceResult = { records: emptyBytes, abortedTransactions: [] }
-/** An empty result would tell a consumer that it has read everything. Clients retry this error. */
-const endNotYetKnown: SourceResult = {
-  ...noRecords,
-  errorCode: errorCodes.OFFSET_NOT_AVAILABLE,
-  waitsFor: 'disk',
-}
 
 function toResult(partition: Partition, read: SourceResult): FetchResult {
   const { errorCode = errorCodes.NONE, records, abortedTransactions, waitsFor } = read
