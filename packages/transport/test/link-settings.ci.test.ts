@@ -345,7 +345,7 @@ test.for([
 ])('a broker does not dial in plaintext %s', async ([, settings, brokers]) => {
   const broker = await node(brokerOnly, { ...ssl, ...one, ...settings }, { brokers })
   expect(await dial(broker, await node(1, {}))).toMatch(
-    /give the peer the same ssl.\* keys.*running cluster, set node.link.security=accept/,
+    /give the peer the same ssl.\* keys.*running cluster, do not restart the peer yet/,
   )
 })
 

@@ -82,7 +82,7 @@ export async function initiateHandshake(
   const method = methods.find(({ name }) => name === choice.method)
   if (method === undefined) {
     throw new UnsecuredPeerError(
-      `the peer's links are not secured, but node ${claim.nodeId} requires ${formatMethodNames(methods)}; give the peer the same ssl.* keys, JAAS config or node.link.secret, and node.link.security=require; if you are securing a running cluster, set node.link.security=accept on node ${claim.nodeId} first (docs/security/inter-node-authentication.md)`,
+      `the peer's links are not secured, but node ${claim.nodeId} requires ${formatMethodNames(methods)}; give the peer the same ssl.* keys, JAAS config or node.link.secret, and node.link.security=require; if you are securing a running cluster, do not restart the peer yet, but begin again with node ${claim.nodeId}; for a staged migration, see docs/security/inter-node-authentication.md`,
     )
   }
   const secured =
