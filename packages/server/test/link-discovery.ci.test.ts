@@ -1,6 +1,7 @@
 import { once } from 'node:events'
 import { createServer } from 'node:net'
 import { loadConfig } from '@trimaran/config/server-config'
+import { allocatePorts } from '@trimaran/test-support/ports'
 import { scratchDirectory } from '@trimaran/test-support/scratch'
 import { closePeers } from '@trimaran/test-support/transport/peers'
 import { configOf, dial, node } from '@trimaran/test-support/transport/secured-peers'
@@ -47,6 +48,7 @@ test('a secured broker without link credentials may bootstrap a cluster, but not
     overrides: {
       'zookeeper.connect': '127.0.0.1:1',
       listeners: 'SASL_PLAINTEXT://:0,PLAINTEXT://:0',
+      'node.listener': `0.0.0.0:${await allocatePorts()}`,
       'sasl.enabled.mechanisms': 'SCRAM-SHA-512',
       'log.dirs': directory,
     },

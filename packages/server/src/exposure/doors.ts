@@ -64,7 +64,7 @@ export function decideDoor({ id, severity }: SecurityFinding, links: LinkSecurit
 /** Returns the problem, the setting that opts out, and the one that fixes it. */
 export function describeDoor({ id, message, details }: SecurityFinding): string {
   const { reason, hint, optOut = doors.find(door => door.id === id)?.optOut } = details
-  const cause = reason === undefined ? '' : ` (${String(reason)})`
-  const consent = optOut === undefined ? '' : `${String(optOut)} accepts this risk; `
+  const cause = typeof reason === 'string' ? ` (${reason})` : ''
+  const consent = typeof optOut === 'string' ? `${optOut} accepts this risk; ` : ''
   return `${message}${cause}; ${consent}to fix it, ${String(hint)}`
 }
