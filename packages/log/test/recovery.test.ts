@@ -306,6 +306,16 @@ test('checkpoints ahead of the log are clamped to its end', async () => {
   expect(bench.log).toMatchObject({ logStartOffset: 99, logEndOffset: 99 })
 })
 
+test('a corrupt log start offset beyond the end does not delete a log that lost no write', async () => {
+  const bench = tenBatches()
+  bench.directory.beginIncarnation(1)
+  await flushMicrotasks()
+  bench.disk.writeFileAtomic('data/log-start-offset-checkpoint', Buffer.from('0\n1\norders 0 99\n'))
+  bench.kill('process')
+  expect(bench.log).toMatchObject({ logStartOffset: 0, logEndOffset: 10 })
+  expect(bench.readAll()).toHaveLength(1000)
+})
+
 /** Makes every kind of change to the disk. Offsets below `seen.flushed` were flushed. */
 async function scenario(bench: Bench, seen: { flushed: number }): Promise<void> {
   const flush = async () => {

@@ -135,6 +135,15 @@ function loadState(segments: Segments, checkpoints: LogCheckpoints): LogState {
   let { logEndOffset, producers } = opened
   const { epochs, report: recovery } = opened
   const logStartOffset = effectiveStartOffset(segments, options)
+  if (isStartOffsetCorrupt(options, logEndOffset)) {
+    context.logEvent('warn', 'ignoring a log start offset beyond the end of the log', {
+      directory: options.directory,
+      logStartOffset,
+      logEndOffset,
+    })
+    segments.close()
+    return openLogState(context, log, { ...checkpoints, logStartOffset: 0 })
+  }
   if (logStartOffset > logEndOffset) {
     // The records from the log start offset onward are lost, and the remaining ones were already
     // deleted.
@@ -160,6 +169,15 @@ function loadState(segments: Segments, checkpoints: LogCheckpoints): LogState {
     { recoveryPoint: Math.min(options.recoveryPoint, logEndOffset), isNew: !options.isClean },
   )
 }
+
+/**
+ * The checkpoint has no checksum, and believing it would delete the whole log. A log can end below
+ * its start offset only if it has lost writes, or if other evidence shows that it was once longer.
+ */
+const isStartOffsetCorrupt = (stored: LogCheckpoints, logEndOffset: Offset): boolean =>
+  stored.logStartOffset > logEndOffset &&
+  stored.areAllWritesPresent &&
+  Math.max(stored.recoveryPoint, stored.highWatermark, stored.previousEndOffset) <= logEndOffset
 
 /**
  * Preloads the active segment's first timestamp and indexes, because appends cannot block on the
