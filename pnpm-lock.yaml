@@ -63,6 +63,12 @@ catalogs:
     cross-spawn:
       specifier: 7.0.6
       version: 7.0.6
+    csv-parse:
+      specifier: 7.0.3
+      version: 7.0.3
+    csv-stringify:
+      specifier: 6.9.0
+      version: 6.9.0
     debug:
       specifier: 4.4.3
       version: 4.4.3
@@ -72,6 +78,9 @@ catalogs:
     fast-check:
       specifier: 4.10.2
       version: 4.10.2
+    fastest-levenshtein:
+      specifier: 1.0.16
+      version: 1.0.16
     http-proxy-agent:
       specifier: 9.1.1
       version: 9.1.1
@@ -120,6 +129,9 @@ catalogs:
     preact:
       specifier: 10.29.8
       version: 10.29.8
+    properties-file:
+      specifier: 5.0.7
+      version: 5.0.7
     protobufjs:
       specifier: 8.8.1
       version: 8.8.1
@@ -189,12 +201,21 @@ importers:
       cross-spawn:
         specifier: 7.0.6
         version: 7.0.6
+      csv-parse:
+        specifier: 7.0.3
+        version: 7.0.3
+      csv-stringify:
+        specifier: 6.9.0
+        version: 6.9.0
       debug:
         specifier: 4.4.3
         version: 4.4.3
       diff:
         specifier: 10.0.1
         version: 10.0.1
+      fastest-levenshtein:
+        specifier: 1.0.16
+        version: 1.0.16
       http-proxy-agent:
         specifier: 9.1.1
         version: 9.1.1
@@ -219,6 +240,9 @@ importers:
       preact:
         specifier: 10.29.8
         version: 10.29.8
+      properties-file:
+        specifier: 5.0.7
+        version: 5.0.7
       protobufjs:
         specifier: 8.8.1
         version: 8.8.1
@@ -472,6 +496,9 @@ importers:
       '@trimaran/storage':
         specifier: workspace:*
         version: link:../storage
+      fastest-levenshtein:
+        specifier: 'catalog:'
+        version: 1.0.16
     devDependencies:
       fast-check:
         specifier: 'catalog:'
@@ -506,6 +533,9 @@ importers:
       '@trimaran/security':
         specifier: workspace:*
         version: link:../security
+      csv-stringify:
+        specifier: 'catalog:'
+        version: 6.9.0
     devDependencies:
       '@bufbuild/protobuf':
         specifier: 'catalog:'
@@ -687,6 +717,12 @@ importers:
       '@trimaran/terminal':
         specifier: workspace:*
         version: link:../terminal
+      csv-parse:
+        specifier: 'catalog:'
+        version: 7.0.3
+      csv-stringify:
+        specifier: 'catalog:'
+        version: 6.9.0
     devDependencies:
       fast-check:
         specifier: 'catalog:'
@@ -824,6 +860,9 @@ importers:
       '@trimaran/protocol':
         specifier: workspace:*
         version: link:../protocol
+      fastest-levenshtein:
+        specifier: 'catalog:'
+        version: 1.0.16
 
   packages/protocol:
     dependencies:
@@ -952,6 +991,9 @@ importers:
       node-forge:
         specifier: 'catalog:'
         version: 1.4.5
+      properties-file:
+        specifier: 'catalog:'
+        version: 5.0.7
     devDependencies:
       '@types/debug':
         specifier: 'catalog:'
@@ -3291,6 +3333,12 @@ packages:
     resolution: {integrity: sha512-uV2QOWP2nWzsy2aMp8aRibhi9dlzF5Hgh5SHaB9OiTGEyDTiJJyx0uy51QXdyWbtAHNua4XJzUKca3OzKUd3vA==}
     engines: {node: '>= 8'}
 
+  csv-parse@7.0.3:
+    resolution: {integrity: sha512-YFd3QM/yo17vH91L1IOZuvl09zM0zEEtdfTcOCKWcMdM++MNaQSyp09slXyFCLaPXvHstQFx/xC8myiFHSMUvw==}
+
+  csv-stringify@6.9.0:
+    resolution: {integrity: sha512-6b3e29CILFfSQ2nDRuZMRROzQOpPuJ+s8zPB5H7eK5ncXBbFOyVuRLU5Sx/zAUmVri3Ly49GyC8NEme4SVSAbA==}
+
   debug@4.4.3:
     resolution: {integrity: sha512-RGwwWnwQvkVfavKVt22FGLw+xYSdzARwm0ru6DhTVA3umU5hZc28V3kO4stgYryrTlLpuvgI9GiijltAjNbcqA==}
     engines: {node: '>=6.0'}
@@ -3368,6 +3416,10 @@ packages:
 
   fast-uri@3.1.9:
     resolution: {integrity: sha512-hS/0Wt3Ya043oKXs0sIxrMpKQITXhMLIrVAKKXi4gozGC9v7YRWVnXIZzjNPTO02M9BdxLCWqK1yRXgNziVyJQ==}
+
+  fastest-levenshtein@1.0.16:
+    resolution: {integrity: sha512-eRnCtTTtGZFpQCwhJiUOuxPQWRXVKYDn0b2PeHfXL6/Zi53SLAzAHfVhVWK2AryC/WH05kGfxhFIPvTF0SXQzg==}
+    engines: {node: '>= 4.9.1'}
 
   fastq@1.20.3:
     resolution: {integrity: sha512-XKv5nnLs6nLF71NgiKJLIZFLkPyIEuOselLG7ujZnGrRfQK8HpvY+WqKhAJUAdLomwVHErVS4LfxFlPq0/FTAw==}
@@ -3804,6 +3856,10 @@ packages:
 
   proper-lockfile@4.1.2:
     resolution: {integrity: sha512-TjNPblN4BwAWMXU8s9AEz4JmQxnD1NNL7bNOY/AKUzyamc379FWASUhc/K1pL2noVb+XmZKLL68cjzLsiOAMaA==}
+
+  properties-file@5.0.7:
+    resolution: {integrity: sha512-Hoae9SnNTJebHujv5gdOtb7stArj27GcKzWxerrQgjuHasE+VT7G10Q6rR2wRWTjaACkT4zRigAtqnkMOz9BIA==}
+    engines: {node: '>=0.4.0'}
 
   properties-reader@3.0.1:
     resolution: {integrity: sha512-WPn+h9RGEExOKdu4bsF4HksG/uzd3cFq3MFtq8PsFeExPse5Ha/VOjQNyHhjboBFwGXGev6muJYTSPAOkROq2g==}
@@ -5582,6 +5638,10 @@ snapshots:
       shebang-command: 2.0.0
       which: 2.0.2
 
+  csv-parse@7.0.3: {}
+
+  csv-stringify@6.9.0: {}
+
   debug@4.4.3:
     dependencies:
       ms: 2.1.3
@@ -5653,6 +5713,8 @@ snapshots:
   fast-fifo@1.3.2: {}
 
   fast-uri@3.1.9: {}
+
+  fastest-levenshtein@1.0.16: {}
 
   fastq@1.20.3:
     dependencies:
@@ -6112,6 +6174,8 @@ snapshots:
       graceful-fs: 4.2.12
       retry: 0.12.0
       signal-exit: 3.0.7
+
+  properties-file@5.0.7: {}
 
   properties-reader@3.0.1:
     dependencies:

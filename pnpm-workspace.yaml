@@ -30,9 +30,12 @@ catalog:
   avsc: 5.7.9
   commander: 15.1.0
   cross-spawn: 7.0.6
+  csv-parse: 7.0.3
+  csv-stringify: 6.9.0
   debug: 4.4.3
   diff: 10.0.1
   fast-check: 4.10.2
+  fastest-levenshtein: 1.0.16
   http-proxy-agent: 9.1.1
   https-proxy-agent: 9.1.2
   jks-js: 1.1.7
@@ -49,6 +52,7 @@ catalog:
   pino: 10.4.0
   playwright-core: 1.66.1
   preact: 10.29.8
+  properties-file: 5.0.7
   protobufjs: 8.8.1
   re2js: 2.10.0
   rolldown: 1.5.1
