@@ -57,6 +57,8 @@ function install() {
   const wanted = wantedInstall()
   if (isInstalledByNpm()) rmSync(modules, { recursive: true, maxRetries: 5 })
   if (existsSync(stamp) && readFileSync(stamp, 'utf8') === wanted && existsSync(pinnedNode)) return
+  // An interrupted installation matches no lockfile, so it must not keep the previous stamp.
+  rmSync(stamp, { force: true })
   const { config } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
   process.stderr.write('Installing the development tools and building (about a minute)…\n')
   // On Windows npm is a batch file, which only a shell can start.
