@@ -54,7 +54,7 @@ const pagesWithOtherFiles = [
 ]
 
 /**
- * A name may leave out the beginning of its path, as `broker/src/dispatch.ts` does, and may have
+ * A name may leave out the beginning of its path, as `broker/src/broker.ts` does, and may have
  * `*` in it.
  */
 export function checkReferences(files: readonly TidyFile[]): string[] {

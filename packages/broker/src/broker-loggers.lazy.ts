@@ -1,2 +1,2 @@
 /** The broker logger resource. The built package loads this on first use. */
-export { alterLoggers, describeLoggers } from './api/broker-loggers.ts'
+export { alterLoggers, describeLoggers } from './admin/broker-loggers.ts'

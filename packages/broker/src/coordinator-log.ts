@@ -20,7 +20,7 @@ import type {
   PartitionName,
   Requester,
 } from '@trimaran/replication'
-import type { BrokerConfig } from './config.ts'
+import type { BrokerConfig } from './config/config.ts'
 
 /** The requester of internal reads, which have no connection that could close. */
 export const internalRequester: Requester = { closed: false, onClose: () => () => {} }

@@ -1,4 +1,4 @@
 /** Consumer groups. The built package loads this on first use. */
-export { deleteOffsets } from './api/deleted-offsets.ts'
-export { failAllPartitions, fetchOffsets } from './api/fetched-offsets.ts'
-export { commitInSteps } from './api/large-commits.ts'
+export { deleteOffsets } from './groups/deleted-offsets.ts'
+export { failAllPartitions, fetchOffsets } from './groups/fetched-offsets.ts'
+export { commitInSteps } from './groups/large-commits.ts'

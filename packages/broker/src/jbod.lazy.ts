@@ -1,2 +1,2 @@
 /** Multiple log directories. The built package loads this on first use. */
-export { LogDirReporter } from './log-dir-reporter.ts'
+export { LogDirReporter } from './lifecycle/log-dir-reporter.ts'

@@ -1,3 +1,3 @@
 /** The ShareFetch and ShareAcknowledge handlers. The built package loads this on first use. */
-export { serveShareAcknowledge } from './api/serve-share-acknowledge.ts'
-export { serveShareFetch } from './api/serve-share-fetch.ts'
+export { serveShareAcknowledge } from './share/serve-share-acknowledge.ts'
+export { serveShareFetch } from './share/serve-share-fetch.ts'

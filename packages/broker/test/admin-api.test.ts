@@ -1,7 +1,7 @@
 import { ClusterError, zeroUuid } from '@trimaran/common'
 import { apis, errorCodes } from '@trimaran/protocol'
 import { afterEach, beforeEach, expect, test } from 'vitest'
-import { partitionsPerForwardMax } from '../src/forward.ts'
+import { partitionsPerForwardMax } from '../src/admin/forward.ts'
 import type { TestClient } from '@trimaran/test-support/broker/client'
 import { TestCluster } from '@trimaran/test-support/broker/test-cluster'
 import { settles } from './support/group-client.ts'

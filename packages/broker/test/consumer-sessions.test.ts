@@ -1,8 +1,8 @@
 import { Prng, runToCompletion } from '@trimaran/common'
 import { apis, errorCodes, type OutgoingRequestOf } from '@trimaran/protocol'
 import { afterEach, beforeEach, expect, test } from 'vitest'
-import { ConsumerSessions } from '../src/consumer-sessions.ts'
-import { FetchPace } from '../src/fetch-job.ts'
+import { ConsumerSessions } from '../src/fetch/consumer-sessions.ts'
+import { FetchPace } from '../src/fetch/fetch-job.ts'
 import type { TestClient } from '@trimaran/test-support/broker/client'
 import { batchOf, TestCluster } from '@trimaran/test-support/broker/test-cluster'
 

@@ -9,7 +9,7 @@ import {
   versionRange,
   Writer,
 } from '@trimaran/protocol'
-import { errorTranslator } from '../src/error-versions.ts'
+import { errorTranslator } from '../src/dispatch/error-versions.ts'
 
 const samples = { string: 'a', uuid: zeroUuid, bytes: Buffer.of(1), records: Buffer.of(1) }
 

@@ -1,7 +1,7 @@
 import { emptyImage, PersistentMap } from '@trimaran/metadata'
 import { apis, errorCodes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
-import { withFeatureGate } from '../src/api/feature-gate.ts'
+import { withFeatureGate } from '../src/dispatch/feature-gate.ts'
 
 const { NONE, UNSUPPORTED_VERSION } = errorCodes
 

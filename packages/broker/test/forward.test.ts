@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { forward } from '../src/forward.ts'
+import { forward } from '../src/admin/forward.ts'
 
 test.each([
   [120_000, 120_000],

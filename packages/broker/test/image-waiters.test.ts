@@ -1,6 +1,6 @@
 import { emptyImage, type Image } from '@trimaran/metadata'
 import { expect, test } from 'vitest'
-import { ImageWaiters } from '../src/image-waiters.ts'
+import { ImageWaiters } from '../src/metadata/image-waiters.ts'
 import { SimClock } from '@trimaran/common/testing/sim-clock'
 
 function given() {

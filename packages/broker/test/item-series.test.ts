@@ -2,9 +2,9 @@ import { collectText, SeriesLimit, writeFamilies } from '@trimaran/common/metric
 import { itemSeriesMax } from '@trimaran/common/metrics/item-series'
 import { expect, test } from 'vitest'
 import { readPrometheusText } from '@trimaran/common/testing/prometheus-text'
-import { writeGroupMetrics } from '../src/group-series.ts'
-import { BrokerMetrics } from '../src/metrics.ts'
-import { writePartitionMetrics } from '../src/partition-series.ts'
+import { writeGroupMetrics } from '../src/metrics/group-series.ts'
+import { BrokerMetrics } from '../src/metrics/metrics.ts'
+import { writePartitionMetrics } from '../src/metrics/partition-series.ts'
 import type { HostedPartition } from '../../replication/src/types.ts'
 
 const partitionMetricsText = (...args) =>

@@ -3,7 +3,7 @@ import { SimClock } from '@trimaran/common/testing/sim-clock'
 import { errorCodes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
 import type { ControllerChannel } from '../../replication/src/channels.ts'
-import { BrokerLifecycle, type LifecycleState } from '../src/lifecycle.ts'
+import { BrokerLifecycle, type LifecycleState } from '../src/lifecycle/lifecycle.ts'
 import { StandInController } from '@trimaran/test-support/replication/stand-in-controller'
 
 const registration = {

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { bean, Histogram, MetricsRegistry, timeBounds } from '@trimaran/common/metrics'
 import { readPrometheusText } from '@trimaran/common/testing/prometheus-text'
 import { Prng } from '@trimaran/common'
-import { BrokerMetrics } from '../src/metrics.ts'
+import { BrokerMetrics } from '../src/metrics/metrics.ts'
 
 test('metrics carry the names that the JMX exporter gives to Kafka beans', () => {
   const metrics = new BrokerMetrics()

@@ -1,7 +1,7 @@
 import { ClusterError } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
-import { ProducerIds } from '../src/producer-ids.ts'
+import { ProducerIds } from '../src/produce/producer-ids.ts'
 import { StandInController } from '@trimaran/test-support/replication/stand-in-controller'
 
 function given() {

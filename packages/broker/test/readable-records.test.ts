@@ -1,7 +1,7 @@
 import { runToCompletion } from '@trimaran/common'
 import { encodeBatch } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
-import { ReadableRecordFinder } from '../src/readable-records.ts'
+import { ReadableRecordFinder } from '../src/diagnostics/readable-records.ts'
 
 const searchOf = partition => ({ topicId: 't', partition, offset: 0, hasRecord: false })
 const value = new Uint8Array(1024 * 1024)

@@ -481,7 +481,7 @@ test('secrets are compared only through the hashing port, in constant time (CVE-
     String.raw`${secret} [!=]== (?!undefined|null)|[!=]== (?:\w+\.)*${secret}(?!\.length)|equalBytes`,
   )
   const files = globSync(
-    `${import.meta.dirname}/../../{protocol/src/sasl/*,broker/src/api/token-requests}.ts`,
+    `${import.meta.dirname}/../../{protocol/src/sasl/*,broker/src/admin/token-requests}.ts`,
   )
   expect(files.length).toBeGreaterThan(5)
   expect(files.filter(file => comparison.test(readFileSync(file, 'utf8')))).toEqual([])

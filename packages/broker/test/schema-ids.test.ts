@@ -1,7 +1,7 @@
 import { Delta, emptyImage, schemaIdRecords } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
-import { forwardSchemaIds } from '../src/api/schemas-topic.ts'
+import { forwardSchemaIds } from '../src/admin/schemas-topic.ts'
 
 /** The image has format 1, so no controller can store the floor. */
 function send(stored, changes) {

@@ -3,7 +3,7 @@ import { runToCompletion } from '@trimaran/common'
 import { apis, errorCodes } from '@trimaran/protocol'
 import { batchOf, TestCluster } from '@trimaran/test-support/broker/test-cluster'
 import { expect, test, vi } from 'vitest'
-import { startEach } from '../src/api/concurrent-items.ts'
+import { startEach } from '../src/dispatch/concurrent-items.ts'
 import { GroupClient } from './support/group-client.ts'
 
 const { NONE, INVALID_REQUEST, POLICY_VIOLATION, UNKNOWN_TOPIC_OR_PARTITION } = errorCodes

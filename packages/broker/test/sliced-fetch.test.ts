@@ -4,7 +4,7 @@ import { permanentLease } from '@trimaran/replication'
 import { batchOf, TestCluster } from '@trimaran/test-support/broker/test-cluster'
 import { allowInternalErrors } from '@trimaran/test-support/internal-errors'
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest'
-import { ConsumerSessions } from '../src/consumer-sessions.ts'
+import { ConsumerSessions } from '../src/fetch/consumer-sessions.ts'
 import { partitionsOf } from './support/share-cluster.ts'
 import { atEachYield, countReads, track } from './support/yield-points.ts'
 

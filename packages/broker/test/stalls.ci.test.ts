@@ -1,6 +1,6 @@
 import { encodeBatch } from '@trimaran/protocol'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
-import { StallDetector } from '../src/stalls.ts'
+import { StallDetector } from '../src/diagnostics/stalls.ts'
 import { tieredPartition, unavailable } from '@trimaran/test-support/replication/tiered-partition'
 
 const timeoutMs = 4000

@@ -1,7 +1,7 @@
 import { consumerOffsetsTopic, transactionStateTopic } from '@trimaran/metadata'
 import { TestCluster } from '@trimaran/test-support/broker/test-cluster'
 import { expect, test } from 'vitest'
-import { syncedTransactionWrites } from '../src/synced-writes.ts'
+import { syncedTransactionWrites } from '../src/config/synced-writes.ts'
 
 const unlimited = '9223372036854775807'
 

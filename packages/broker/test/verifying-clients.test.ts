@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { usesVerificationWindow } from '../src/verifying-clients.ts'
+import { usesVerificationWindow } from '../src/fetch/verifying-clients.ts'
 
 const usesWindow = (software: string | null, properties = {}): boolean => {
   const [name, version] = software?.split(' ') ?? []

@@ -8,7 +8,7 @@ import {
 import { errorCodes } from '@trimaran/protocol'
 import { TestCluster, uuid } from '@trimaran/test-support/controller/harness'
 import { expect, test } from 'vitest'
-import { forwardSchemaIds } from '../../broker/src/api/schemas-topic.ts'
+import { forwardSchemaIds } from '../../broker/src/admin/schemas-topic.ts'
 import { recoverQuorum, withStoredPartitions } from '../src/recovery/recover-quorum.ts'
 
 test('rebuilt metadata assigns schema IDs beyond the margin while a node is down (E1)', async () => {

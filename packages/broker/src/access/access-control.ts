@@ -21,9 +21,9 @@ import {
   type Operation,
   type ResourceType,
 } from '@trimaran/protocol/connection'
-import { aclText } from '../api/acl-requests.ts'
-import type { AdminContext, AdminServices } from '../api/context.ts'
-import type { Handler } from '../api/handler.ts'
+import { aclText } from '../admin/acl-requests.ts'
+import type { AdminContext, AdminServices } from '../dispatch/context.ts'
+import type { Handler } from '../dispatch/handler.ts'
 import { Audit, type AuditedRequest, type Decision } from './audit.ts'
 import { denialCodes, unrestricted } from './caller.ts'
 import type { Caller } from './caller.ts'

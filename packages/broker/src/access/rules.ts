@@ -2,7 +2,7 @@
 import { filterInSteps, isTask, mapInSteps, type Steps } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import type { Operation } from '@trimaran/protocol/connection'
-import type { AdminContext } from '../api/context.ts'
+import type { AdminContext } from '../dispatch/context.ts'
 
 /**
  * Authorizes a request before its handler runs. A rule has no side effects, and takes a step for

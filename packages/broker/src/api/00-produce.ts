@@ -36,16 +36,16 @@ import type {
   PartitionName,
 } from '@trimaran/replication'
 import { checkTopicId, authorizeEach, resultOf, type Verdict } from '../access/rules.ts'
-import type { TopicMetrics } from '../metrics.ts'
+import type { TopicMetrics } from '../metrics/metrics.ts'
 import { rejectFalseDuplicate } from '../mirror.lazy.ts'
-import { type BatchOutcome, checkProduce, type TopicCheck } from '../produce-checks.ts'
-import { ProduceJob } from '../produce-job.ts'
-import { LeaderHints, partitionOf } from '../topics.ts'
+import { type BatchOutcome, checkProduce, type TopicCheck } from '../produce/produce-checks.ts'
+import { ProduceJob } from '../produce/produce-job.ts'
+import { LeaderHints, partitionOf } from '../metadata/topics.ts'
 import { type Appended, inConnectionOrder } from '../transactions/connection-order.ts'
 import { type ApplyVerification, withVerifiedBatches } from '../transactions/verified-batches.ts'
-import type { AdminContext, HandlerContext } from './context.ts'
-import { handler } from './handler.ts'
-import { topicMetricsOf } from './topic-metrics.ts'
+import type { AdminContext, HandlerContext } from '../dispatch/context.ts'
+import { handler } from '../dispatch/handler.ts'
+import { topicMetricsOf } from '../metrics/topic-metrics.ts'
 
 type Request = RequestOf<typeof apis.produce>
 type TopicRequest = Request['topicData'][number]

@@ -41,17 +41,17 @@ import {
   runFetchPass,
 } from '@trimaran/replication'
 import type { Verdict } from '../access/rules.ts'
-import { type ConsumerSession, type FetchedTopic, isUnchanged } from '../consumer-sessions.ts'
-import { FetchJob, FetchPace } from '../fetch-job.ts'
-import { recordSkipped, rotate, rotationStart } from '../fetch-rotation.ts'
-import { selectLeaderAfterError, selectReadReplica } from '../read-replica.ts'
-import { topicConfig } from '../topic-configs.ts'
-import { LeaderHints, partitionOf } from '../topics.ts'
-import { usesVerificationWindow } from '../verifying-clients.ts'
-import type { AdminContext, HandlerContext } from './context.ts'
-import { handler } from './handler.ts'
-import { confirmMetadata } from './stale-reads.ts'
-import { topicMetricsOf } from './topic-metrics.ts'
+import { type ConsumerSession, type FetchedTopic, isUnchanged } from '../fetch/consumer-sessions.ts'
+import { FetchJob, FetchPace } from '../fetch/fetch-job.ts'
+import { recordSkipped, rotate, rotationStart } from '../fetch/fetch-rotation.ts'
+import { selectLeaderAfterError, selectReadReplica } from '../fetch/read-replica.ts'
+import { topicConfig } from '../config/topic-configs.ts'
+import { LeaderHints, partitionOf } from '../metadata/topics.ts'
+import { usesVerificationWindow } from '../fetch/verifying-clients.ts'
+import type { AdminContext, HandlerContext } from '../dispatch/context.ts'
+import { handler } from '../dispatch/handler.ts'
+import { confirmMetadata } from '../metadata/stale-reads.ts'
+import { topicMetricsOf } from '../metrics/topic-metrics.ts'
 
 type Request = RequestOf<typeof apis.fetch>
 type TopicRequest = Request['topics'][number]

@@ -24,11 +24,11 @@ import {
   searchTimestamp,
 } from '@trimaran/replication'
 import { authorizeEachTopic } from '../access/rules.ts'
-import { partitionOf } from '../topics.ts'
-import { mapInRounds } from './concurrent-items.ts'
-import { type HandlerContext, withFixedImage } from './context.ts'
-import { handler } from './handler.ts'
-import { tryRenewLeaderLease } from './stale-reads.ts'
+import { partitionOf } from '../metadata/topics.ts'
+import { mapInRounds } from '../dispatch/concurrent-items.ts'
+import { type HandlerContext, withFixedImage } from '../dispatch/context.ts'
+import { handler } from '../dispatch/handler.ts'
+import { tryRenewLeaderLease } from '../metadata/stale-reads.ts'
 
 type Request = RequestOf<typeof apis.listOffsets>
 type PartitionRequest = Request['topics'][number]['partitions'][number]

@@ -28,14 +28,14 @@ import { type TopicImage, clusterMetadataTopic, internalTopics } from '@trimaran
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
 import { checkedByHandler } from '../access/rules.ts'
 import { authorizedOperations, operationsNotRequested } from '../access/caller.ts'
-import { failedTopic, PartitionViews, type PartitionView } from '../partition-views.ts'
-import { needsRecentlyFenced } from '../recently-fenced.ts'
-import { creationsInFlightMax } from '../auto-create.ts'
-import { brokerEndpoint, clusterView, topicNameError } from '../topics.ts'
-import { buildChangeOrigin } from './forward-change.ts'
-import { type HandlerContext, withFixedImage } from './context.ts'
-import { handler } from './handler.ts'
-import { isListedAsInternal, protectedSchemasTopics } from './schemas-topic.ts'
+import { failedTopic, PartitionViews, type PartitionView } from '../metadata/partition-views.ts'
+import { needsRecentlyFenced } from '../metadata/recently-fenced.ts'
+import { creationsInFlightMax } from '../admin/auto-create.ts'
+import { brokerEndpoint, clusterView, topicNameError } from '../metadata/topics.ts'
+import { buildChangeOrigin } from '../admin/forward-change.ts'
+import { type HandlerContext, withFixedImage } from '../dispatch/context.ts'
+import { handler } from '../dispatch/handler.ts'
+import { isListedAsInternal, protectedSchemasTopics } from '../admin/schemas-topic.ts'
 
 type Request = RequestOf<typeof apis.metadata>
 type Response = ResponseOf<typeof apis.metadata>

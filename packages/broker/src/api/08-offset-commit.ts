@@ -11,9 +11,9 @@ import type { CommitOffsetsRequest } from '@trimaran/coordinator'
 import { apis, type RequestOf } from '@trimaran/protocol'
 import { checkTopicId, authorizeEach } from '../access/rules.ts'
 import { commitInSteps } from '../groups.lazy.ts'
-import type { HandlerContext } from './context.ts'
-import { handler } from './handler.ts'
-import { type Commit, commitAtOnce, isLargeCommit } from './offset-commits.ts'
+import type { HandlerContext } from '../dispatch/context.ts'
+import { handler } from '../dispatch/handler.ts'
+import { type Commit, commitAtOnce, isLargeCommit } from '../groups/offset-commits.ts'
 
 type Request = RequestOf<typeof apis.offsetCommit>
 

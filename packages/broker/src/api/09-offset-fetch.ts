@@ -14,9 +14,9 @@ import { consumerOffsetsTopic } from '@trimaran/metadata'
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
 import { authorizeEach, filterResponse, type AccessResult } from '../access/rules.ts'
 import { failAllPartitions, fetchOffsets } from '../groups.lazy.ts'
-import { type AdminContext, type HandlerContext, withFixedImage } from './context.ts'
-import { handler } from './handler.ts'
-import { confirmMetadata, isResigning } from './stale-reads.ts'
+import { type AdminContext, type HandlerContext, withFixedImage } from '../dispatch/context.ts'
+import { handler } from '../dispatch/handler.ts'
+import { confirmMetadata, isResigning } from '../metadata/stale-reads.ts'
 
 type Request = RequestOf<typeof apis.offsetFetch>
 type Response = ResponseOf<typeof apis.offsetFetch>

@@ -16,11 +16,11 @@
 import { mapInSteps, type Steps } from '@trimaran/common'
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
 import { respondWith, authorizeEach } from '../access/rules.ts'
-import type { TopicToCreate } from '../config.ts'
-import { isAlive, brokerEndpoint } from '../topics.ts'
-import { buildChangeOrigin } from './forward-change.ts'
-import { type HandlerContext, withFixedImage } from './context.ts'
-import { handler } from './handler.ts'
+import type { TopicToCreate } from '../config/config.ts'
+import { isAlive, brokerEndpoint } from '../metadata/topics.ts'
+import { buildChangeOrigin } from '../admin/forward-change.ts'
+import { type HandlerContext, withFixedImage } from '../dispatch/context.ts'
+import { handler } from '../dispatch/handler.ts'
 
 const keyTypes = { group: 0, transaction: 1 } as const
 const firstVersionWithKeys = 4

@@ -10,8 +10,8 @@
  */
 import { apis } from '@trimaran/protocol'
 import { requireGroupAccess } from '../access/rules.ts'
-import { clientHost } from './client-host.ts'
-import { handler } from './handler.ts'
+import { clientHost } from '../groups/client-host.ts'
+import { handler } from '../dispatch/handler.ts'
 
 const firstVersionWithRequiredId = 4
 const firstVersionWithSkip = 9

@@ -7,7 +7,7 @@
  */
 import { apis } from '@trimaran/protocol'
 import { requireGroupAccess } from '../access/rules.ts'
-import { handler } from './handler.ts'
+import { handler } from '../dispatch/handler.ts'
 
 export const heartbeat = handler({
   api: apis.heartbeat,

@@ -5,7 +5,7 @@
  */
 import { apis, errorCodes } from '@trimaran/protocol'
 import { requireGroupAccess } from '../access/rules.ts'
-import { handler } from './handler.ts'
+import { handler } from '../dispatch/handler.ts'
 
 const firstVersionWithMembers = 3
 

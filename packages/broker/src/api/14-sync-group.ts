@@ -8,7 +8,7 @@
 import { emptyBytes } from '@trimaran/common'
 import { apis, errorCodes, type ResponseOf } from '@trimaran/protocol'
 import { requireGroupAccess } from '../access/rules.ts'
-import { handler } from './handler.ts'
+import { handler } from '../dispatch/handler.ts'
 
 const firstVersionWithProtocol = 5
 

@@ -10,8 +10,8 @@ import { mapInSteps } from '@trimaran/common'
 import { apis, errorCodes, type ResponseOf } from '@trimaran/protocol'
 import { authorizeEach } from '../access/rules.ts'
 import { authorizedOperations, operationsNotRequested } from '../access/caller.ts'
-import { DuplicateBudget } from './duplicates.ts'
-import { handler } from './handler.ts'
+import { DuplicateBudget } from '../dispatch/duplicates.ts'
+import { handler } from '../dispatch/handler.ts'
 
 type Group = ResponseOf<typeof apis.describeGroups>['groups'][number]
 

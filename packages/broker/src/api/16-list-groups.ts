@@ -5,7 +5,7 @@
  */
 import { apis, errorCodes } from '@trimaran/protocol'
 import { filterResponse } from '../access/rules.ts'
-import { handler } from './handler.ts'
+import { handler } from '../dispatch/handler.ts'
 
 export const listGroups = handler({
   api: apis.listGroups,

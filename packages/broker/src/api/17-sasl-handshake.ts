@@ -8,8 +8,8 @@
  */
 import { apis, errorCodes } from '@trimaran/protocol'
 import { allowAll } from '../access/rules.ts'
-import type { AdminContext } from './context.ts'
-import { handler } from './handler.ts'
+import type { AdminContext } from '../dispatch/context.ts'
+import { handler } from '../dispatch/handler.ts'
 
 export const saslHandshake = handler({
   api: apis.saslHandshake,

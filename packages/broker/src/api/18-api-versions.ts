@@ -25,8 +25,8 @@ import {
   type ResponseOf,
 } from '@trimaran/protocol'
 import { allowAll } from '../access/rules.ts'
-import type { AdminContext } from './context.ts'
-import { handler, type Handler, type VersionRange } from './handler.ts'
+import type { AdminContext } from '../dispatch/context.ts'
+import { handler, type Handler, type VersionRange } from '../dispatch/handler.ts'
 
 const softwarePattern = /^[a-zA-Z0-9](?:[a-zA-Z0-9\-.]*[a-zA-Z0-9])?$/
 /** KIP-511 sets no limit. Longer values are treated as malformed. */

@@ -20,13 +20,13 @@ import {
 } from '@trimaran/metadata'
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
 import { authorizeEach } from '../access/rules.ts'
-import { type Forwarded, splitByPartitionCount } from '../forward.ts'
-import { asInternalTopic } from '../internal-topic-request.ts'
-import { createPartForwarder } from './forward-change.ts'
-import { findDuplicateKeys } from './duplicates.ts'
-import type { AdminContext } from './context.ts'
-import { handler } from './handler.ts'
-import { logChange } from './audit-log.ts'
+import { type Forwarded, splitByPartitionCount } from '../admin/forward.ts'
+import { asInternalTopic } from '../admin/internal-topic-request.ts'
+import { createPartForwarder } from '../admin/forward-change.ts'
+import { findDuplicateKeys } from '../dispatch/duplicates.ts'
+import type { AdminContext } from '../dispatch/context.ts'
+import { handler } from '../dispatch/handler.ts'
+import { logChange } from '../admin/audit-log.ts'
 
 type Request = RequestOf<typeof apis.createTopics>
 type TopicRequest = Request['topics'][number]

@@ -13,7 +13,7 @@
  */
 import { producerIdErrorResponse } from '@trimaran/coordinator'
 import { apis, errorCodes } from '@trimaran/protocol'
-import { handler } from './handler.ts'
+import { handler } from '../dispatch/handler.ts'
 
 export const initProducerId = handler({
   api: apis.initProducerId,

@@ -9,8 +9,8 @@ import { mapInSteps } from '@trimaran/common'
 import { apis, errorCodes, type ResponseOf } from '@trimaran/protocol'
 import { authorizeEach } from '../access/rules.ts'
 import { findMirroredEpochEnd } from '../mirror.lazy.ts'
-import { partitionOf } from '../topics.ts'
-import { handler } from './handler.ts'
+import { partitionOf } from '../metadata/topics.ts'
+import { handler } from '../dispatch/handler.ts'
 
 type PartitionResponse = ResponseOf<
   typeof apis.offsetForLeaderEpoch

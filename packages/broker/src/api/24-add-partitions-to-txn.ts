@@ -12,10 +12,10 @@ import type { TransactionPartition } from '@trimaran/coordinator'
 import { consumerOffsetsTopic, internalTopics, readOnlyReason } from '@trimaran/metadata'
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
 import { respondWith, type Verdict } from '../access/rules.ts'
-import { partitionOf } from '../topics.ts'
-import type { AdminContext, HandlerContext } from './context.ts'
-import { handler, type Sliced } from './handler.ts'
-import { startEach } from './concurrent-items.ts'
+import { partitionOf } from '../metadata/topics.ts'
+import type { AdminContext, HandlerContext } from '../dispatch/context.ts'
+import { handler, type Sliced } from '../dispatch/handler.ts'
+import { startEach } from '../dispatch/concurrent-items.ts'
 
 const firstInterBrokerVersion = 4
 

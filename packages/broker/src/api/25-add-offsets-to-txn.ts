@@ -9,8 +9,8 @@
 import { must } from '@trimaran/common'
 import { consumerOffsetsTopic } from '@trimaran/metadata'
 import { apis, errorCodes } from '@trimaran/protocol'
-import { buildChangeOrigin } from './forward-change.ts'
-import { handler } from './handler.ts'
+import { buildChangeOrigin } from '../admin/forward-change.ts'
+import { handler } from '../dispatch/handler.ts'
 
 export const addOffsetsToTxn = handler({
   api: apis.addOffsetsToTxn,

@@ -12,7 +12,7 @@
 import { producerIdErrorResponse } from '@trimaran/coordinator'
 import { isForeignProducerId } from '@trimaran/metadata'
 import { apis, errorCodes } from '@trimaran/protocol'
-import { handler } from './handler.ts'
+import { handler } from '../dispatch/handler.ts'
 
 const firstVersionWithEpochBump = 5
 

@@ -14,9 +14,9 @@
 import { transactionStateTopic } from '@trimaran/metadata'
 import { apis, errorCodes } from '@trimaran/protocol'
 import type { RequestOf, ResponseOf, TransactionMarker } from '@trimaran/protocol'
-import { partitionOf } from '../topics.ts'
-import type { HandlerContext } from './context.ts'
-import { handler } from './handler.ts'
+import { partitionOf } from '../metadata/topics.ts'
+import type { HandlerContext } from '../dispatch/context.ts'
+import { handler } from '../dispatch/handler.ts'
 
 type Request = RequestOf<typeof apis.writeTxnMarkers>
 type Response = ResponseOf<typeof apis.writeTxnMarkers>

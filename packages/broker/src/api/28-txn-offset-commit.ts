@@ -18,15 +18,15 @@ import { authorizeEach, checkTopicId } from '../access/rules.ts'
 import { commitInSteps } from '../groups.lazy.ts'
 import { type Appended, inConnectionOrder } from '../transactions/connection-order.ts'
 import type { VerificationResult } from '../transactions/verification.ts'
-import type { HandlerContext } from './context.ts'
-import { handler } from './handler.ts'
+import type { HandlerContext } from '../dispatch/context.ts'
+import { handler } from '../dispatch/handler.ts'
 import {
   type Commit,
   commitAtOnce,
   commitResponse,
   findTopic,
   isLargeCommit,
-} from './offset-commits.ts'
+} from '../groups/offset-commits.ts'
 
 type Request = RequestOf<typeof apis.txnOffsetCommit>
 type Response = ResponseOf<typeof apis.txnOffsetCommit>

@@ -6,9 +6,9 @@ import { filterInSteps, groupInSteps, mapInSteps } from '@trimaran/common'
 import { matchesAcl } from '@trimaran/metadata'
 import { apis, errorCodes, type Acl } from '@trimaran/protocol'
 import { requireClusterAccess } from '../access/rules.ts'
-import { hasAuthorizer, rejectUnknownFilterCodes } from './acl-requests.ts'
-import type { AdminContext } from './context.ts'
-import { handler } from './handler.ts'
+import { hasAuthorizer, rejectUnknownFilterCodes } from '../admin/acl-requests.ts'
+import type { AdminContext } from '../dispatch/context.ts'
+import { handler } from '../dispatch/handler.ts'
 
 const failed = (errorCode: number, errorMessage: string | null) => ({
   errorCode,

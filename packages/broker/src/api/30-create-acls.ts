@@ -14,12 +14,17 @@ import {
 } from '@trimaran/metadata'
 import { apis, errorCodes, hasSubnet, hasValidSubnet, type RequestOf } from '@trimaran/protocol'
 import { requireClusterAccess } from '../access/rules.ts'
-import { aclText, hasAuthorizer, rejectUnknownCodes, securityDisabled } from './acl-requests.ts'
-import { logChange } from './audit-log.ts'
-import { changeSecurity } from './change-security.ts'
-import { checkControllerFormat } from './cluster-format.ts'
-import type { AdminContext } from './context.ts'
-import { handler } from './handler.ts'
+import {
+  aclText,
+  hasAuthorizer,
+  rejectUnknownCodes,
+  securityDisabled,
+} from '../admin/acl-requests.ts'
+import { logChange } from '../admin/audit-log.ts'
+import { changeSecurity } from '../admin/change-security.ts'
+import { checkControllerFormat } from '../metadata/cluster-format.ts'
+import type { AdminContext } from '../dispatch/context.ts'
+import { handler } from '../dispatch/handler.ts'
 
 const failed = ({ creations }: RequestOf<typeof apis.createAcls>, outcome: CallOutcome) => ({
   results: creations.map(() => outcome),

@@ -10,11 +10,11 @@ import {
   hasAuthorizer,
   rejectUnknownFilterCodes,
   securityDisabled,
-} from './acl-requests.ts'
-import { logChange } from './audit-log.ts'
-import { changeSecurity } from './change-security.ts'
-import type { AdminContext } from './context.ts'
-import { handler } from './handler.ts'
+} from '../admin/acl-requests.ts'
+import { logChange } from '../admin/audit-log.ts'
+import { changeSecurity } from '../admin/change-security.ts'
+import type { AdminContext } from '../dispatch/context.ts'
+import { handler } from '../dispatch/handler.ts'
 
 const failed = ({ filters }: RequestOf<typeof apis.deleteAcls>, outcome: CallOutcome) => ({
   filterResults: filters.map(() => ({ ...outcome, matchingAcls: [] })),

@@ -26,10 +26,10 @@ import {
 } from '@trimaran/protocol'
 import { authorizeEach } from '../access/rules.ts'
 import { describeLoggers } from '../broker-loggers.lazy.ts'
-import { topicNameError } from '../topics.ts'
-import { authorizeConfigResource, resourceTypes } from './alter-configs.ts'
-import { type AdminContext, withFixedImage } from './context.ts'
-import { handler } from './handler.ts'
+import { topicNameError } from '../metadata/topics.ts'
+import { authorizeConfigResource, resourceTypes } from '../admin/alter-configs.ts'
+import { type AdminContext, withFixedImage } from '../dispatch/context.ts'
+import { handler } from '../dispatch/handler.ts'
 
 type Request = RequestOf<typeof apis.describeConfigs>
 type Resource = Request['resources'][number]

@@ -10,8 +10,8 @@ import { errorCodes, privateApis, type ResponseOf, trimaranSoftwareName } from '
 import { utf8 } from '@trimaran/protocol/sasl/encodings'
 import { checkedByHandler } from '../access/rules.ts'
 import { visibleEvents } from '../access/visible-events.ts'
-import type { AdminContext } from './context.ts'
-import { handler } from './handler.ts'
+import type { AdminContext } from '../dispatch/context.ts'
+import { handler } from '../dispatch/handler.ts'
 
 /** The formats of the opaque paging cursors that `ReadEvents` returns. */
 const cursorPattern = /^(r\d{1,15}|stored|\d{1,15}:\d{1,15})$/

@@ -20,9 +20,9 @@ import { checkedByHandler } from '../access/rules.ts'
 import { isStallVisible } from '../access/visible-events.ts'
 import { describeCutover } from '../mirror.lazy.ts'
 import { visibleTierStatus } from '../tiering.lazy.ts'
-import { type AdminContext, withFixedImage } from './context.ts'
-import { handler } from './handler.ts'
-import { compareTopics, sortedTopics } from '../sorted-topics.ts'
+import { type AdminContext, withFixedImage } from '../dispatch/context.ts'
+import { handler } from '../dispatch/handler.ts'
+import { compareTopics, sortedTopics } from '../metadata/sorted-topics.ts'
 
 type Request = RequestOf<typeof privateApis.describeNode>
 type Response = ResponseOf<typeof privateApis.describeNode>

@@ -6,8 +6,8 @@
 import { privateApis } from '@trimaran/protocol'
 import { requireClusterAccess } from '../access/rules.ts'
 import { handleAlterTier } from '../tiering.lazy.ts'
-import type { HandlerContext } from './context.ts'
-import { handler } from './handler.ts'
+import type { HandlerContext } from '../dispatch/context.ts'
+import { handler } from '../dispatch/handler.ts'
 
 const empty = { errorMessage: null, location: '', tierId: '', targets: [] }
 

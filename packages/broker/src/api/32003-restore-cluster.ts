@@ -7,8 +7,8 @@ import { emptyBytes } from '@trimaran/common'
 import { privateApis } from '@trimaran/protocol'
 import { requireClusterAccess } from '../access/rules.ts'
 import { handleRestore } from '../tiering.lazy.ts'
-import type { HandlerContext } from './context.ts'
-import { handler } from './handler.ts'
+import type { HandlerContext } from '../dispatch/context.ts'
+import { handler } from '../dispatch/handler.ts'
 
 export const restoreCluster = handler({
   api: privateApis.restoreCluster,

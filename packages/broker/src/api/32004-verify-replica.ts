@@ -6,8 +6,8 @@ import { zeroUuid } from '@trimaran/common'
 import { errorCodes, privateApis } from '@trimaran/protocol'
 import { emptyVerifyResponse } from '@trimaran/replication/verifier'
 import { checkTopicId } from '../access/rules.ts'
-import type { HandlerContext } from './context.ts'
-import { handler } from './handler.ts'
+import type { HandlerContext } from '../dispatch/context.ts'
+import { handler } from '../dispatch/handler.ts'
 
 export const verifyReplica = handler({
   api: privateApis.verifyReplica,

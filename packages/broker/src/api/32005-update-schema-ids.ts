@@ -2,9 +2,9 @@
 import { schemaIdsOf } from '@trimaran/metadata'
 import { errorCodes, privateApis, type RequestOf } from '@trimaran/protocol'
 import { requireClusterAccess } from '../access/rules.ts'
-import type { HandlerContext } from './context.ts'
-import { handler } from './handler.ts'
-import { forwardSchemaIds } from './schemas-topic.ts'
+import type { HandlerContext } from '../dispatch/context.ts'
+import { handler } from '../dispatch/handler.ts'
+import { forwardSchemaIds } from '../admin/schemas-topic.ts'
 
 const empty = { errorMessage: null, floor: 0, lostIdMax: 0, checkpoints: [] }
 

@@ -2,7 +2,7 @@
 import { ObjectStoreError } from '@trimaran/common/object-store'
 import { errorCodes, privateApis } from '@trimaran/protocol'
 import { requireClusterAccess } from '../access/rules.ts'
-import { handler } from './handler.ts'
+import { handler } from '../dispatch/handler.ts'
 
 const empty = {
   errorCode: errorCodes.NONE,

@@ -2,7 +2,7 @@
 import { privateApis } from '@trimaran/protocol'
 import { requireClusterAccess } from '../access/rules.ts'
 import { describeStates } from '../mirror.lazy.ts'
-import { handler } from './handler.ts'
+import { handler } from '../dispatch/handler.ts'
 
 export const describeMirrors = handler({
   api: privateApis.describeMirrors,

@@ -7,7 +7,7 @@
  */
 import { mapInSteps, runToCompletion, type Steps } from '@trimaran/common'
 import { apis, type RequestOf, type ResponseOf } from '@trimaran/protocol'
-import { handler } from './handler.ts'
+import { handler } from '../dispatch/handler.ts'
 
 type Request = RequestOf<typeof apis.alterReplicaLogDirs>
 

@@ -9,8 +9,8 @@ import { filterInSteps, groupInSteps, mapInSteps, type Steps } from '@trimaran/c
 import { apis, errorCodes, type RequestOf } from '@trimaran/protocol'
 import type { LogDirDescription } from '@trimaran/replication'
 import { respondWith } from '../access/rules.ts'
-import { partitionsByTopic } from './duplicates.ts'
-import { handler } from './handler.ts'
+import { partitionsByTopic } from '../dispatch/duplicates.ts'
+import { handler } from '../dispatch/handler.ts'
 
 type Request = RequestOf<typeof apis.describeLogDirs>
 

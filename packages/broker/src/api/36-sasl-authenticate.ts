@@ -7,8 +7,8 @@
 import { apis } from '@trimaran/protocol'
 import { illegalSaslState } from '@trimaran/protocol/sasl'
 import { allowAll } from '../access/rules.ts'
-import type { AdminContext } from './context.ts'
-import { handler } from './handler.ts'
+import type { AdminContext } from '../dispatch/context.ts'
+import { handler } from '../dispatch/handler.ts'
 
 export const saslAuthenticate = handler({
   api: apis.saslAuthenticate,

@@ -10,11 +10,11 @@
 import { groupInSteps } from '@trimaran/common'
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
 import { authorizeEach } from '../access/rules.ts'
-import { forwardChange } from './forward-change.ts'
-import type { AdminContext } from './context.ts'
-import { handler } from './handler.ts'
-import { successfulResults, logChange } from './audit-log.ts'
-import { schemasTopicProblem } from './schemas-topic.ts'
+import { forwardChange } from '../admin/forward-change.ts'
+import type { AdminContext } from '../dispatch/context.ts'
+import { handler } from '../dispatch/handler.ts'
+import { successfulResults, logChange } from '../admin/audit-log.ts'
+import { schemasTopicProblem } from '../admin/schemas-topic.ts'
 
 type Request = RequestOf<typeof apis.createPartitions>
 type TopicRequest = Request['topics'][number]

@@ -6,10 +6,10 @@
 import { anonymousPrincipal, emptyBytes, type Principal, randomUuid } from '@trimaran/common'
 import { apis, errorCodes, type RequestOf } from '@trimaran/protocol'
 import { respondWith } from '../access/rules.ts'
-import { logChange } from './audit-log.ts'
-import { changeSecurity } from './change-security.ts'
-import type { AdminContext } from './context.ts'
-import { handler } from './handler.ts'
+import { logChange } from '../admin/audit-log.ts'
+import { changeSecurity } from '../admin/change-security.ts'
+import type { AdminContext } from '../dispatch/context.ts'
+import { handler } from '../dispatch/handler.ts'
 import {
   capToConfig,
   computeHmac,
@@ -19,7 +19,7 @@ import {
   principalFrom,
   requesterOf,
   tokenRequestError,
-} from './token-requests.ts'
+} from '../admin/token-requests.ts'
 
 type Request = RequestOf<typeof apis.createDelegationToken>
 

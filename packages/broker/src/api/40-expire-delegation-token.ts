@@ -4,9 +4,9 @@
  */
 import { apis } from '@trimaran/protocol'
 import { allowAll } from '../access/rules.ts'
-import type { AdminContext } from './context.ts'
-import { handler } from './handler.ts'
-import { changeExpiry, expiryResponse } from './token-requests.ts'
+import type { AdminContext } from '../dispatch/context.ts'
+import { handler } from '../dispatch/handler.ts'
+import { changeExpiry, expiryResponse } from '../admin/token-requests.ts'
 
 export const expireDelegationToken = handler({
   api: apis.expireDelegationToken,

@@ -7,8 +7,8 @@ import type { Principal } from '@trimaran/common'
 import type { DelegationToken } from '@trimaran/metadata'
 import { apis, errorCodes } from '@trimaran/protocol'
 import { checkedByHandler } from '../access/rules.ts'
-import type { AdminContext } from './context.ts'
-import { handler } from './handler.ts'
+import type { AdminContext } from '../dispatch/context.ts'
+import { handler } from '../dispatch/handler.ts'
 import {
   getCachedHmac,
   ownerFields,
@@ -16,7 +16,7 @@ import {
   principalFrom,
   requesterOf,
   tokenRequestError,
-} from './token-requests.ts'
+} from '../admin/token-requests.ts'
 
 const tokenPrincipals = (token: DelegationToken): Principal[] => [
   token.owner,

@@ -5,9 +5,9 @@
 import { distinctInSteps } from '@trimaran/common'
 import { apis } from '@trimaran/protocol'
 import { authorizeEach } from '../access/rules.ts'
-import { handler } from './handler.ts'
-import { startEach } from './concurrent-items.ts'
-import { successfulResults, logChange } from './audit-log.ts'
+import { handler } from '../dispatch/handler.ts'
+import { startEach } from '../dispatch/concurrent-items.ts'
+import { successfulResults, logChange } from '../admin/audit-log.ts'
 
 export const deleteGroups = handler({
   api: apis.deleteGroups,

@@ -15,10 +15,10 @@ import {
 } from '@trimaran/common'
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
 import { requireClusterAccess } from '../access/rules.ts'
-import { forwardChange } from './forward-change.ts'
-import type { AdminContext } from './context.ts'
-import { handler } from './handler.ts'
-import { successfulResults, logChange } from './audit-log.ts'
+import { forwardChange } from '../admin/forward-change.ts'
+import type { AdminContext } from '../dispatch/context.ts'
+import { handler } from '../dispatch/handler.ts'
+import { successfulResults, logChange } from '../admin/audit-log.ts'
 
 type Request = RequestOf<typeof apis.electLeaders>
 type Response = ResponseOf<typeof apis.electLeaders>

@@ -19,10 +19,10 @@ import {
   rejectedPlan,
   type RequestedResource,
   type ConfigChange,
-} from './alter-configs.ts'
-import { findDuplicateKeys } from './duplicates.ts'
-import type { AdminContext } from './context.ts'
-import { handler } from './handler.ts'
+} from '../admin/alter-configs.ts'
+import { findDuplicateKeys } from '../dispatch/duplicates.ts'
+import type { AdminContext } from '../dispatch/context.ts'
+import { handler } from '../dispatch/handler.ts'
 
 type Resource = RequestOf<typeof apis.incrementalAlterConfigs>['resources'][number]
 

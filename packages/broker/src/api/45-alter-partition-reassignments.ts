@@ -18,12 +18,12 @@ import {
 } from '@trimaran/common'
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
 import { requireClusterAccess } from '../access/rules.ts'
-import { type Forwarded, splitByPartitionCount } from '../forward.ts'
-import { createPartForwarder } from './forward-change.ts'
-import { findDuplicateKeys } from './duplicates.ts'
-import type { AdminContext } from './context.ts'
-import { handler } from './handler.ts'
-import { successfulResults, logChange } from './audit-log.ts'
+import { type Forwarded, splitByPartitionCount } from '../admin/forward.ts'
+import { createPartForwarder } from '../admin/forward-change.ts'
+import { findDuplicateKeys } from '../dispatch/duplicates.ts'
+import type { AdminContext } from '../dispatch/context.ts'
+import { handler } from '../dispatch/handler.ts'
+import { successfulResults, logChange } from '../admin/audit-log.ts'
 
 type Request = RequestOf<typeof apis.alterPartitionReassignments>
 type Response = ResponseOf<typeof apis.alterPartitionReassignments>

@@ -8,9 +8,9 @@
 import type { TopicImage } from '@trimaran/metadata'
 import { apis, errorCodes, type ResponseOf } from '@trimaran/protocol'
 import { requireClusterAccess } from '../access/rules.ts'
-import { partitionsByTopic } from './duplicates.ts'
-import type { AdminContext } from './context.ts'
-import { handler } from './handler.ts'
+import { partitionsByTopic } from '../dispatch/duplicates.ts'
+import type { AdminContext } from '../dispatch/context.ts'
+import { handler } from '../dispatch/handler.ts'
 
 type TopicResponse = ResponseOf<typeof apis.listPartitionReassignments>['topics'][number]
 

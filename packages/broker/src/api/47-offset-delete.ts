@@ -7,7 +7,7 @@
 import { apis } from '@trimaran/protocol'
 import { authorizeEach } from '../access/rules.ts'
 import { deleteOffsets } from '../groups.lazy.ts'
-import { handler } from './handler.ts'
+import { handler } from '../dispatch/handler.ts'
 
 export const offsetDelete = handler({
   api: apis.offsetDelete,

@@ -8,9 +8,9 @@ import {
 } from '@trimaran/metadata'
 import { apis, errorCodes, type RequestOf } from '@trimaran/protocol'
 import { requireClusterAccess } from '../access/rules.ts'
-import { findDuplicates } from './duplicates.ts'
-import type { AdminContext } from './context.ts'
-import { handler } from './handler.ts'
+import { findDuplicates } from '../dispatch/duplicates.ts'
+import type { AdminContext } from '../dispatch/context.ts'
+import { handler } from '../dispatch/handler.ts'
 
 type Component = RequestOf<typeof apis.describeClientQuotas>['components'][number]
 

@@ -7,10 +7,10 @@
 import type { CallOutcome } from '@trimaran/metadata'
 import { apis, type RequestOf } from '@trimaran/protocol'
 import { requireClusterAccess } from '../access/rules.ts'
-import { successfulResults, logChange } from './audit-log.ts'
-import { changeSecurity } from './change-security.ts'
-import type { AdminContext } from './context.ts'
-import { handler } from './handler.ts'
+import { successfulResults, logChange } from '../admin/audit-log.ts'
+import { changeSecurity } from '../admin/change-security.ts'
+import type { AdminContext } from '../dispatch/context.ts'
+import { handler } from '../dispatch/handler.ts'
 
 const failed = ({ entries }: RequestOf<typeof apis.alterClientQuotas>, outcome: CallOutcome) => ({
   entries: entries.map(({ entity }) => ({ ...outcome, entity })),

@@ -6,8 +6,8 @@ import { groupInSteps, mapInSteps } from '@trimaran/common'
 import { securityNameLengthMax } from '@trimaran/metadata'
 import { apis, errorCodes, scramMechanisms } from '@trimaran/protocol'
 import { requireClusterAccess } from '../access/rules.ts'
-import type { AdminContext } from './context.ts'
-import { handler } from './handler.ts'
+import type { AdminContext } from '../dispatch/context.ts'
+import { handler } from '../dispatch/handler.ts'
 
 const failedResult = (user: string, errorCode: number, reason: string) => ({
   user,

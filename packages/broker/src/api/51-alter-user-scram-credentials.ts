@@ -13,10 +13,10 @@ import {
   type RequestOf,
 } from '@trimaran/protocol'
 import { requireClusterAccess } from '../access/rules.ts'
-import { successfulResults, logChange } from './audit-log.ts'
-import { changeSecurity } from './change-security.ts'
-import type { AdminContext } from './context.ts'
-import { handler } from './handler.ts'
+import { successfulResults, logChange } from '../admin/audit-log.ts'
+import { changeSecurity } from '../admin/change-security.ts'
+import type { AdminContext } from '../dispatch/context.ts'
+import { handler } from '../dispatch/handler.ts'
 
 type Request = RequestOf<typeof apis.alterUserScramCredentials>
 

@@ -13,10 +13,10 @@ import {
 } from '@trimaran/metadata'
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
 import { requireClusterAccess } from '../access/rules.ts'
-import { forward } from '../forward.ts'
-import { partitionsByTopic } from './duplicates.ts'
-import type { AdminContext } from './context.ts'
-import { handler } from './handler.ts'
+import { forward } from '../admin/forward.ts'
+import { partitionsByTopic } from '../dispatch/duplicates.ts'
+import type { AdminContext } from '../dispatch/context.ts'
+import { handler } from '../dispatch/handler.ts'
 
 type Response = ResponseOf<typeof apis.describeQuorum>
 type TopicResponse = Response['topics'][number]

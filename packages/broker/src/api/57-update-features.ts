@@ -8,11 +8,11 @@
 import { groupsFormatVersion, type CallOutcome, untilAllAreUpgraded } from '@trimaran/metadata'
 import { apis, errorCodes, type RequestOf } from '@trimaran/protocol'
 import { requireClusterAccess } from '../access/rules.ts'
-import { logChange } from './audit-log.ts'
-import { awaitFormatVersion } from './cluster-format.ts'
-import { forwardChange } from './forward-change.ts'
-import type { AdminContext } from './context.ts'
-import { handler } from './handler.ts'
+import { logChange } from '../admin/audit-log.ts'
+import { awaitFormatVersion } from '../metadata/cluster-format.ts'
+import { forwardChange } from '../admin/forward-change.ts'
+import type { AdminContext } from '../dispatch/context.ts'
+import { handler } from '../dispatch/handler.ts'
 
 type Request = RequestOf<typeof apis.updateFeatures>
 

@@ -11,9 +11,14 @@ import type { BrokerImage } from '@trimaran/metadata'
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
 import { requireClusterAccess, allowAll } from '../access/rules.ts'
 import { authorizedOperations, operationsNotRequested } from '../access/caller.ts'
-import { clusterView, brokerEndpoint } from '../topics.ts'
-import { handler } from './handler.ts'
-import type { AdminContext, AdminServices, HandlerContext, RequestOrigin } from './context.ts'
+import { clusterView, brokerEndpoint } from '../metadata/topics.ts'
+import { handler } from '../dispatch/handler.ts'
+import type {
+  AdminContext,
+  AdminServices,
+  HandlerContext,
+  RequestOrigin,
+} from '../dispatch/context.ts'
 
 type Request = RequestOf<typeof apis.describeCluster>
 type Response = ResponseOf<typeof apis.describeCluster>

@@ -6,9 +6,9 @@
 import { mapInSteps } from '@trimaran/common'
 import { apis, errorCodes } from '@trimaran/protocol'
 import { authorizeEachTopic } from '../access/rules.ts'
-import { partitionOf, topicNameError } from '../topics.ts'
-import { partitionsByTopic } from './duplicates.ts'
-import { handler } from './handler.ts'
+import { partitionOf, topicNameError } from '../metadata/topics.ts'
+import { partitionsByTopic } from '../dispatch/duplicates.ts'
+import { handler } from '../dispatch/handler.ts'
 
 export const describeProducers = handler({
   api: apis.describeProducers,

@@ -4,10 +4,10 @@
  */
 import { apis, errorCodes } from '@trimaran/protocol'
 import { requireClusterAccess } from '../access/rules.ts'
-import { forwardChange } from './forward-change.ts'
-import type { AdminContext } from './context.ts'
-import { handler } from './handler.ts'
-import { logChange } from './audit-log.ts'
+import { forwardChange } from '../admin/forward-change.ts'
+import type { AdminContext } from '../dispatch/context.ts'
+import { handler } from '../dispatch/handler.ts'
+import { logChange } from '../admin/audit-log.ts'
 
 export const unregisterBroker = handler({
   api: apis.unregisterBroker,

@@ -11,7 +11,7 @@ import { distinctInSteps, mapInSteps } from '@trimaran/common'
 import { describeTransactionError } from '@trimaran/coordinator'
 import { apis } from '@trimaran/protocol'
 import { authorizeEach } from '../access/rules.ts'
-import { handler } from './handler.ts'
+import { handler } from '../dispatch/handler.ts'
 
 export const describeTransactions = handler({
   api: apis.describeTransactions,

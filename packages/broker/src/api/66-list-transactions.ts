@@ -9,7 +9,7 @@
 import { listTransactionsError } from '@trimaran/coordinator'
 import { apis } from '@trimaran/protocol'
 import { filterResponse } from '../access/rules.ts'
-import { handler } from './handler.ts'
+import { handler } from '../dispatch/handler.ts'
 
 export const listTransactions = handler({
   api: apis.listTransactions,

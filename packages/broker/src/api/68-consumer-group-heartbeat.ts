@@ -7,9 +7,9 @@
 import { consumerHeartbeat, consumerHeartbeatError } from '@trimaran/coordinator'
 import { apis } from '@trimaran/protocol'
 import { requireGroupAndSubscriptionAccess } from '../access/rules.ts'
-import { clientHost } from './client-host.ts'
-import { handler } from './handler.ts'
-import { trackHeartbeatDelivery } from './heartbeat-delivery.ts'
+import { clientHost } from '../groups/client-host.ts'
+import { handler } from '../dispatch/handler.ts'
+import { trackHeartbeatDelivery } from '../groups/heartbeat-delivery.ts'
 
 const firstVersionWithClientGeneratedId = 1
 

@@ -10,8 +10,8 @@ import { consumerGroupError, describeConsumerGroup } from '@trimaran/coordinator
 import { apis } from '@trimaran/protocol'
 import { operationsNotRequested } from '../access/caller.ts'
 import { authorizeEach } from '../access/rules.ts'
-import { assignedTopicsOf, describeAuthorizedGroups } from './described-groups.ts'
-import { handler } from './handler.ts'
+import { assignedTopicsOf, describeAuthorizedGroups } from '../groups/described-groups.ts'
+import { handler } from '../dispatch/handler.ts'
 
 const failed = (...error: Parameters<typeof consumerGroupError>) => ({
   ...consumerGroupError(...error),

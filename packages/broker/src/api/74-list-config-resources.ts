@@ -9,8 +9,8 @@ import { type Steps } from '@trimaran/common'
 import { groupIdsWithConfigs } from '@trimaran/metadata'
 import { apis, errorCodes, type ResponseOf } from '@trimaran/protocol'
 import { requireClusterAccess } from '../access/rules.ts'
-import { resourceTypes } from './alter-configs.ts'
-import { handler } from './handler.ts'
+import { resourceTypes } from '../admin/alter-configs.ts'
+import { handler } from '../dispatch/handler.ts'
 
 type Response = ResponseOf<typeof apis.listConfigResources>
 

@@ -20,10 +20,10 @@ import {
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
 import { checkedByHandler } from '../access/rules.ts'
 import { authorizedOperations } from '../access/caller.ts'
-import { failedTopic, PartitionViews } from '../partition-views.ts'
-import { topicNameError } from '../topics.ts'
-import type { HandlerContext } from './context.ts'
-import { handler } from './handler.ts'
+import { failedTopic, PartitionViews } from '../metadata/partition-views.ts'
+import { topicNameError } from '../metadata/topics.ts'
+import type { HandlerContext } from '../dispatch/context.ts'
+import { handler } from '../dispatch/handler.ts'
 
 type Request = RequestOf<typeof apis.describeTopicPartitions>
 type Response = ResponseOf<typeof apis.describeTopicPartitions>

@@ -7,8 +7,8 @@
  */
 import { apis } from '@trimaran/protocol'
 import { requireGroupAndSubscriptionAccess } from '../access/rules.ts'
-import { clientHost } from './client-host.ts'
-import { handler } from './handler.ts'
+import { clientHost } from '../groups/client-host.ts'
+import { handler } from '../dispatch/handler.ts'
 
 export const shareGroupHeartbeat = handler({
   api: apis.shareGroupHeartbeat,

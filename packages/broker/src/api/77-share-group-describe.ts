@@ -9,8 +9,8 @@
 import { apis } from '@trimaran/protocol'
 import { operationsNotRequested } from '../access/caller.ts'
 import { authorizeEach } from '../access/rules.ts'
-import { assignedTopicsOf, describeAuthorizedGroups } from './described-groups.ts'
-import { handler } from './handler.ts'
+import { assignedTopicsOf, describeAuthorizedGroups } from '../groups/described-groups.ts'
+import { handler } from '../dispatch/handler.ts'
 
 export const shareGroupDescribe = handler({
   api: apis.shareGroupDescribe,

@@ -16,8 +16,8 @@
  */
 import { apis } from '@trimaran/protocol'
 import { serveShareFetch } from '../share-requests.lazy.ts'
-import { handler } from './handler.ts'
-import { failedRequest, requireShareGroupAccess } from './share-access.ts'
+import { handler } from '../dispatch/handler.ts'
+import { failedRequest, requireShareGroupAccess } from '../share/share-access.ts'
 
 export const shareFetch = handler({
   api: apis.shareFetch,

@@ -9,12 +9,12 @@ import { sleepFor } from '@trimaran/common'
 import type { ControllerRequests } from '@trimaran/metadata'
 import { apis, errorCodes, type RequestOf } from '@trimaran/protocol'
 import { requireClusterAccess } from '../access/rules.ts'
-import type { Forwarded } from '../forward.ts'
-import { forwardChange } from './forward-change.ts'
+import type { Forwarded } from '../admin/forward.ts'
+import { forwardChange } from '../admin/forward-change.ts'
 import { controllerListener } from './55-describe-quorum.ts'
-import type { AdminContext } from './context.ts'
-import { handler } from './handler.ts'
-import { logChange } from './audit-log.ts'
+import type { AdminContext } from '../dispatch/context.ts'
+import { handler } from '../dispatch/handler.ts'
+import { logChange } from '../admin/audit-log.ts'
 
 type Listener = RequestOf<typeof apis.addRaftVoter>['listeners'][number]
 

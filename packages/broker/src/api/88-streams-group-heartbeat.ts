@@ -10,7 +10,7 @@ import { streamsHeartbeatError } from '@trimaran/coordinator'
 import { apis } from '@trimaran/protocol'
 import { requireGroupAccess } from '../access/rules.ts'
 import { streamsHeartbeatIn } from '../streams-groups.lazy.ts'
-import { handler } from './handler.ts'
+import { handler } from '../dispatch/handler.ts'
 
 export const streamsGroupHeartbeat = handler({
   api: apis.streamsGroupHeartbeat,

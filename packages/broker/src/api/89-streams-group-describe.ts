@@ -11,8 +11,8 @@ import { apis, errorCodes } from '@trimaran/protocol'
 import { operationsNotRequested } from '../access/caller.ts'
 import { authorizeEach } from '../access/rules.ts'
 import { topicNamesIn } from '../streams-groups.lazy.ts'
-import { describeAuthorizedGroups } from './described-groups.ts'
-import { handler } from './handler.ts'
+import { describeAuthorizedGroups } from '../groups/described-groups.ts'
+import { handler } from '../dispatch/handler.ts'
 
 const descriptionStatuses = { notRequested: 0, notStored: 1 }
 

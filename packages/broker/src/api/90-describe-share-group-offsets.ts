@@ -11,9 +11,9 @@ import { zeroUuid } from '@trimaran/common'
 import type { DescribeShareOffsetsRequest } from '@trimaran/coordinator'
 import { apis, errorCodes } from '@trimaran/protocol'
 import { authorizeEach } from '../access/rules.ts'
-import { mapInRounds } from './concurrent-items.ts'
-import type { HandlerContext } from './context.ts'
-import { handler } from './handler.ts'
+import { mapInRounds } from '../dispatch/concurrent-items.ts'
+import type { HandlerContext } from '../dispatch/context.ts'
+import { handler } from '../dispatch/handler.ts'
 
 const firstVersionWithLag = 1
 

@@ -10,9 +10,9 @@ import { zeroUuid } from '@trimaran/common'
 import type { AlterShareOffsetsRequest } from '@trimaran/coordinator'
 import { apis, errorCodes } from '@trimaran/protocol'
 import { authorizeEach } from '../access/rules.ts'
-import { successfulResults, logChange } from './audit-log.ts'
-import type { HandlerContext } from './context.ts'
-import { handler } from './handler.ts'
+import { successfulResults, logChange } from '../admin/audit-log.ts'
+import type { HandlerContext } from '../dispatch/context.ts'
+import { handler } from '../dispatch/handler.ts'
 
 export const alterShareGroupOffsets = handler({
   api: apis.alterShareGroupOffsets,

@@ -5,8 +5,8 @@
 import { zeroUuid } from '@trimaran/common'
 import { apis } from '@trimaran/protocol'
 import { authorizeEach } from '../access/rules.ts'
-import { successfulResults, logChange } from './audit-log.ts'
-import { handler } from './handler.ts'
+import { successfulResults, logChange } from '../admin/audit-log.ts'
+import { handler } from '../dispatch/handler.ts'
 
 export const deleteShareGroupOffsets = handler({
   api: apis.deleteShareGroupOffsets,

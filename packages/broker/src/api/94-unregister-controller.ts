@@ -4,11 +4,11 @@
  */
 import { apis, errorCodes } from '@trimaran/protocol'
 import { requireClusterAccess } from '../access/rules.ts'
-import { forward } from '../forward.ts'
-import { logChange } from './audit-log.ts'
-import { checkControllerFormat } from './cluster-format.ts'
-import type { AdminContext } from './context.ts'
-import { handler } from './handler.ts'
+import { forward } from '../admin/forward.ts'
+import { logChange } from '../admin/audit-log.ts'
+import { checkControllerFormat } from '../metadata/cluster-format.ts'
+import type { AdminContext } from '../dispatch/context.ts'
+import { handler } from '../dispatch/handler.ts'
 
 /** Controllers that support this metadata format also serve the RPC. */
 const firstFormatVersion = 5

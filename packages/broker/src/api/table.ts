@@ -87,9 +87,9 @@ import { describeMirrors } from './32007-describe-mirrors.ts'
 import { alterMirrors } from './32008-alter-mirrors.ts'
 import { appendAt } from './32009-append-at.ts'
 import { commitMirrorOffsets } from './32010-commit-mirror-offsets.ts'
-import { withFeatureGate } from './feature-gate.ts'
-import type { AdminContext, RequestOrigin } from './context.ts'
-import type { Handler } from './handler.ts'
+import { withFeatureGate } from '../dispatch/feature-gate.ts'
+import type { AdminContext, RequestOrigin } from '../dispatch/context.ts'
+import type { Handler } from '../dispatch/handler.ts'
 
 /**
  * The Kafka tools may also send these to the controller listener. Every node forwards changes to

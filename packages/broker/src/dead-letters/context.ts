@@ -6,8 +6,8 @@ import type {
 } from '@trimaran/coordinator'
 import type { Image } from '@trimaran/metadata'
 import type { ControllerChannel, ReplicaManager } from '@trimaran/replication'
-import type { BrokerConfig } from '../config.ts'
-import type { BrokerMetrics } from '../metrics.ts'
+import type { BrokerConfig } from '../config/config.ts'
+import type { BrokerMetrics } from '../metrics/metrics.ts'
 import type { DeadLetterMetrics } from '../share/share-metrics.ts'
 
 /** The parts of the broker that dead-letter queues use. */

@@ -15,9 +15,9 @@ import {
   readBatchHeader,
 } from '@trimaran/protocol'
 import type { AppendResult, PartitionName } from '@trimaran/replication'
-import { batchRules } from '../batch-rules.ts'
-import { forward } from '../forward.ts'
-import { topicConfig } from '../topic-configs.ts'
+import { batchRules } from '../produce/batch-rules.ts'
+import { forward } from '../admin/forward.ts'
+import { topicConfig } from '../config/topic-configs.ts'
 import { type DeadLetterContext, type Failure, failure } from './context.ts'
 
 /** Kafka creates the topic with the same overrides. */

@@ -5,7 +5,7 @@ import type {
   SharePartitionKey,
 } from '@trimaran/coordinator'
 import { areDeadLettersEnabled } from '@trimaran/metadata'
-import { partitionOf } from '../topics.ts'
+import { partitionOf } from '../metadata/topics.ts'
 import { PeerCalls } from '../transactions/peer-calls.ts'
 import { Archiver, type ArchiverOptions } from './archiver.ts'
 import type { DeadLetterContext, DeadLetterStall } from './context.ts'

@@ -10,11 +10,11 @@ import {
   type ResponseOf,
 } from '@trimaran/protocol'
 import type { AppendResult, MirrorAppend } from '@trimaran/replication'
-import { startEach } from '../api/concurrent-items.ts'
-import type { HandlerContext } from '../api/context.ts'
-import { isResigning } from '../api/stale-reads.ts'
-import { topicMetricsOf } from '../api/topic-metrics.ts'
-import { partitionOf } from '../topics.ts'
+import { startEach } from '../dispatch/concurrent-items.ts'
+import type { HandlerContext } from '../dispatch/context.ts'
+import { isResigning } from '../metadata/stale-reads.ts'
+import { topicMetricsOf } from '../metrics/topic-metrics.ts'
+import { partitionOf } from '../metadata/topics.ts'
 import { readMirrorBatches } from './mirror-batches.ts'
 
 type Request = RequestOf<typeof privateApis.appendAt>

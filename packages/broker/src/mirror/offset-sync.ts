@@ -7,8 +7,8 @@ import { must } from '@trimaran/common'
 import { featureLevelOf, mirrorGroupId } from '@trimaran/metadata'
 import { errorCodes, type privateApis, type RequestOf } from '@trimaran/protocol'
 import { withCheckpoints } from '../api/91-alter-share-group-offsets.ts'
-import type { HandlerContext } from '../api/context.ts'
-import { partitionOf } from '../topics.ts'
+import type { HandlerContext } from '../dispatch/context.ts'
+import { partitionOf } from '../metadata/topics.ts'
 
 type Request = RequestOf<typeof privateApis.commitMirrorOffsets>
 type Results = readonly { readonly partitions: readonly { readonly errorCode: number }[] }[]

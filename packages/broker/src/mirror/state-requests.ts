@@ -1,11 +1,11 @@
 /** Serves DescribeMirrors and AlterMirrors. */
 import { mirrorFormatVersion, type MirrorState, mirrorStates } from '@trimaran/metadata'
 import { errorCodes, type privateApis, type RequestOf, type ResponseOf } from '@trimaran/protocol'
-import { logChange } from '../api/audit-log.ts'
-import { checkControllerFormat } from '../api/cluster-format.ts'
-import type { HandlerContext } from '../api/context.ts'
-import { forwardChange } from '../api/forward-change.ts'
-import { catchUpMetadata } from '../api/stale-reads.ts'
+import { logChange } from '../admin/audit-log.ts'
+import { checkControllerFormat } from '../metadata/cluster-format.ts'
+import type { HandlerContext } from '../dispatch/context.ts'
+import { forwardChange } from '../admin/forward-change.ts'
+import { catchUpMetadata } from '../metadata/stale-reads.ts'
 import { recordHeartbeat } from './cutovers.ts'
 
 type Describe = typeof privateApis.describeMirrors

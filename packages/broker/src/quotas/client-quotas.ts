@@ -9,8 +9,8 @@ import {
 import { apis, type ResponseOf, type RequestHeader } from '@trimaran/protocol'
 import type { ConnectionContext } from '@trimaran/protocol/connection'
 import { computeMaxFetchBytes } from '@trimaran/replication'
-import type { BrokerConfig } from '../config.ts'
-import type { BrokerMetrics } from '../metrics.ts'
+import type { BrokerConfig } from '../config/config.ts'
+import type { BrokerMetrics } from '../metrics/metrics.ts'
 import { ClientBucket } from './client-bucket.ts'
 
 export type QuotaKind = 'produce' | 'fetch' | 'request'

@@ -23,7 +23,7 @@ import type {
   ShareStateChannel,
   WriteShareStateRequest,
 } from '../channels.ts'
-import { partitionOf } from '../topics.ts'
+import { partitionOf } from '../metadata/topics.ts'
 
 /** The bounds of the exponential retry backoff. */
 const initialBackoffMs = 2

@@ -15,10 +15,10 @@ import {
 } from '@trimaran/coordinator'
 import { type Delta, consumerOffsetsTopic, shareGroupStateTopic } from '@trimaran/metadata'
 import { listOffsetTimestamps } from '@trimaran/replication'
-import type { TopicAutoCreator } from '../auto-create.ts'
+import type { TopicAutoCreator } from '../admin/auto-create.ts'
 import { ReplicatedLog, type ReplicatedLogOptions } from '../coordinator-log.ts'
 import { createLogCheckpoint, truncationSince } from '../share-groups.lazy.ts'
-import { partitionOf } from '../topics.ts'
+import { partitionOf } from '../metadata/topics.ts'
 import { PeerCalls } from '../transactions/peer-calls.ts'
 import { Persister } from './persister.ts'
 

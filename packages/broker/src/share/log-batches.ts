@@ -1,6 +1,6 @@
 import { concatBytes, emptyBytes, freeBuffer, lendView } from '@trimaran/common'
 import { copyIfSparse } from '@trimaran/replication'
-import type { ReadBatch } from '../read-batches.ts'
+import type { ReadBatch } from '../fetch/read-batches.ts'
 import type { AcquiredRange } from './selection.ts'
 
 /** Returns the batches that have acquired records. `records` must not be used afterwards. */

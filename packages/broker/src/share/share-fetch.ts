@@ -7,9 +7,9 @@ import {
   type Isolation,
   type Requester,
 } from '@trimaran/replication'
-import type { FetchPace } from '../fetch-job.ts'
+import type { FetchPace } from '../fetch/fetch-job.ts'
 import type { ShareContext } from './context.ts'
-import { parseBatches, type ReadBatch } from '../read-batches.ts'
+import { parseBatches, type ReadBatch } from '../fetch/read-batches.ts'
 import { extractAcquiredBatches } from './log-batches.ts'
 import type { AcquiredRange } from './selection.ts'
 import {

@@ -1,6 +1,6 @@
 import { TopicPartitionMap, must, type Steps } from '@trimaran/common'
 import type { PartitionName, Requester } from '@trimaran/replication'
-import type { FetchPace } from '../fetch-job.ts'
+import type { FetchPace } from '../fetch/fetch-job.ts'
 import type { ShareContext } from './context.ts'
 import { type Delivery, ShareFetch, type ShareFetchLimits } from './share-fetch.ts'
 import type { SharePartition } from './share-partition.ts'

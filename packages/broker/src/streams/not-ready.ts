@@ -1,4 +1,4 @@
-import type { HandlerContext } from '../api/context.ts'
+import type { HandlerContext } from '../dispatch/context.ts'
 
 /** Members retry several times a second, and clients choose the group IDs. */
 const repeatAfterMs = 60_000

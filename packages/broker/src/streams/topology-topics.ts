@@ -3,7 +3,7 @@ import { type StreamsHeartbeatResponse, streamsHeartbeatError } from '@trimaran/
 import { internalTopics } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
 import type { Caller } from '../access/caller.ts'
-import { topicNameError } from '../topics.ts'
+import { topicNameError } from '../metadata/topics.ts'
 
 interface Subtopology {
   readonly sourceTopics: readonly string[]

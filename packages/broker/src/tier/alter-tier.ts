@@ -4,8 +4,8 @@ import { isOperationalError } from '@trimaran/tiering/operational-error'
 import { confirmMove, isMoveUnconfirmed } from '@trimaran/tiering/ownership/moves'
 import { forkTier, planTakeover, takeOverTiers } from '@trimaran/tiering/ownership/takeover'
 import { activeTier } from '@trimaran/tiering/ownership/tier-updates'
-import { logChange } from '../api/audit-log.ts'
-import type { HandlerContext } from '../api/context.ts'
+import { logChange } from '../admin/audit-log.ts'
+import type { HandlerContext } from '../dispatch/context.ts'
 
 type Response = ResponseOf<typeof privateApis.alterTier>
 type Result = Partial<Response> & Pick<Response, 'errorCode'>

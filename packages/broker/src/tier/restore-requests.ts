@@ -8,8 +8,8 @@ import { utf8 } from '@trimaran/protocol/sasl/encodings'
 import { isOperationalError } from '@trimaran/tiering/operational-error'
 import { RestoreError } from '@trimaran/tiering/restore/plan'
 import type { Restores } from '@trimaran/tiering/restore/restores'
-import { logChange } from '../api/audit-log.ts'
-import type { HandlerContext } from '../api/context.ts'
+import { logChange } from '../admin/audit-log.ts'
+import type { HandlerContext } from '../dispatch/context.ts'
 
 type Request = RequestOf<typeof privateApis.restoreCluster>
 type Response = ResponseOf<typeof privateApis.restoreCluster>

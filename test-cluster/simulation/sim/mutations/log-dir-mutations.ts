@@ -4,7 +4,7 @@ const moves = at('log/src/jbod/log-moves.ts')
 const futureLog = at('log/src/jbod/future-log.ts')
 const placements = at('log/src/jbod/placements.ts')
 const relocate = at('log/src/jbod/relocate.ts')
-const reporter = at('broker/src/log-dir-reporter.ts')
+const reporter = at('broker/src/lifecycle/log-dir-reporter.ts')
 
 const inLogDirs = (rule: string, edit: Edit): Mutation => ({
   row: null,

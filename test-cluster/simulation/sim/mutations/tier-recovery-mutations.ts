@@ -82,7 +82,7 @@ const restoreMutations = {
   ),
   acknowledgesRevocationEarly: inRecovery(
     'a revocation is acknowledged before it is backed up',
-    at('broker/src/api/change-security.ts')('if (mayRevoke && ', 'if (false && '),
+    at('broker/src/admin/change-security.ts')('if (mayRevoke && ', 'if (false && '),
   ),
   offersNoPreviousUpload: inRecovery(
     'an incomplete newest upload costs its whole partition',

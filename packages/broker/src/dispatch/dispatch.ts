@@ -1,0 +1,417 @@
+/**
+ * Turns request bytes into response bytes: parses the header and body, authorizes, runs the handler
+ * and encodes the result. A malformed request closes only its own connection. Handlers report all
+ * other problems with error codes.
+ *
+ * Each request is a job of the scheduler, and a small one completes in its first time slice. A
+ * connection's requests reach their handlers in order, which pipelined Produce requests rely on.
+ */
+import {
+  AssertionError,
+  awaited,
+  isTask,
+  JobCancelled,
+  type ResponsePart,
+  type Scheduler,
+  schedulerOf,
+  type Task,
+  unexpectedErrorFields,
+} from '@trimaran/common'
+import {
+  ProtocolError,
+  type Reader,
+  apis,
+  checkRequestNames,
+  decodeRequestHeader,
+  encodeResponse,
+  errorCodes,
+  errorInfo,
+  isPrivateKey,
+  requestReader,
+  responseWriter,
+  serverCodecOf,
+  type Api,
+  type ErrorTranslator,
+  type RequestHeader,
+  type ServerCodec,
+} from '@trimaran/protocol'
+import { CloseConnection, type ConnectionContext } from '@trimaran/protocol/connection'
+import { type Caller, unrestricted } from '../access/caller.ts'
+import { AccessControl, authorize } from '../access/access-control.ts'
+import { resultOf } from '../access/rules.ts'
+import { listAdvertisedApis, apiVersions, type AdvertisedApi } from '../api/18-api-versions.ts'
+import type { AdminServices, RequestOrigin } from './context.ts'
+import type { Handler } from './handler.ts'
+import { errorTranslator } from './error-versions.ts'
+import { type FetchResponse, isInvalidRegion, withoutInvalidRegions } from './invalid-regions.ts'
+import type { RequestMetrics } from '../metrics/metrics.ts'
+import { ClientQuotas, type RequestQuota } from '../quotas/client-quotas.ts'
+import { readOnlyApiKeys } from './read-only-apis.ts'
+import { RequestJob } from './request-job.ts'
+
+/** The size of the API key, version and correlation id, which start the header in every version. */
+const headerStartBytes = 8
+/** A client ID can have 32,767 characters. */
+const loggedClientIdLengthMax = 256
+/** Like the read-only APIs, these stop when their client leaves. */
+const logReadApiKeys: ReadonlySet<number> = new Set([apis.fetch.key, apis.listOffsets.key])
+
+interface Entry<S> {
+  readonly handler: Handler<S & RequestOrigin>
+  readonly metrics: RequestMetrics
+  /** Indexed by version, and built on first use. */
+  readonly formats: Format[]
+}
+
+interface Format {
+  readonly codec: ServerCodec
+  readonly errors: ErrorTranslator
+}
+
+type Response = readonly ResponsePart[] | null
+
+/** What is kept of a request until its response. */
+interface Exchange<S> {
+  readonly entry: Entry<S>
+  readonly header: RequestHeader
+  readonly job: RequestJob
+  readonly startMs: number
+  readonly requestBytes: number
+  /** The connection's `pendingDispatch` when this request arrived. */
+  readonly earlier: Promise<boolean> | undefined
+  quota: RequestQuota | null
+  mergeResponse: ((response: unknown) => unknown) | null
+  /** The body of a Fetch response, which may have to be encoded again. */
+  fetched: FetchResponse | null
+}
+
+export class Dispatcher<S extends AdminServices> {
+  readonly quotas: ClientQuotas
+  readonly #services: S
+  readonly #accessControl: AccessControl
+  readonly #entries = new Map<number, Entry<S>>()
+  readonly #advertised: readonly AdvertisedApi[]
+  readonly #scheduler: Scheduler
+
+  /** `hasLoadedAcls` returns false during startup, while the metadata image may still be stale. */
+  constructor(
+    services: S,
+    handlers: readonly Handler<S & RequestOrigin>[],
+    hasLoadedAcls = (): boolean => true,
+  ) {
+    this.#services = services
+    this.#scheduler = schedulerOf(services.clock)
+    this.quotas = new ClientQuotas(services)
+    this.#accessControl = new AccessControl(services, hasLoadedAcls)
+    for (const handler of [...handlers, apiVersions(() => this.#advertised)]) {
+      this.#entries.set(handler.api.key, {
+        handler,
+        metrics: services.metrics.forApi(handler.api.key, handler.api.name),
+        formats: [],
+      })
+    }
+    this.#advertised = listAdvertisedApis([...this.#entries.values()].map(entry => entry.handler))
+  }
+
+  /** The list that ApiVersions returns, derived from the handler table. */
+  get advertised(): readonly AdvertisedApi[] {
+    return this.#advertised.filter(({ apiKey }) => !isPrivateKey(apiKey))
+  }
+
+  /**
+   * `frame` is a request without its size prefix. Resolves with the size-prefixed response, or null
+   * if there is none. Rejects with CloseConnection if the connection must be closed, or
+   * AssertionError if an invariant of replicated state is violated.
+   */
+  handle(
+    connection: ConnectionContext,
+    frame: Uint8Array,
+  ): Promise<readonly ResponsePart[] | null> {
+    const startMs = this.#services.clock.monotonicMs()
+    try {
+      if (connection.sasl?.awaitsRawMessage === true) {
+        const response = connection.sasl.authenticateRaw(frame, this.#services)
+        return response.catch((error: unknown) => this.#reject(error, apis.saslAuthenticate))
+      }
+      const parsed = this.#parse(connection, frame, startMs)
+      if (parsed.kind === 'responded') return Promise.resolve(parsed.response)
+      const { entry, header, reader } = parsed
+      connection.clientId = header.clientId
+      entry.metrics.queueTime.record(startMs - (connection.requestSinceMs ?? startMs))
+      const job = new RequestJob(entry.handler.api, connection)
+      // Read the size now, because the handler may transfer or free the request buffer.
+      const requestBytes = frame.length
+      const exchange = {
+        entry,
+        header,
+        job,
+        startMs,
+        requestBytes,
+        earlier: connection.pendingDispatch,
+        quota: null,
+        mergeResponse: null,
+        fetched: null,
+      }
+      const response = this.#run(exchange, this.#serve(exchange, reader))
+      if (!job.isDispatched && connection.hasFailed !== true) job.delayLaterRequests()
+      return Promise.resolve(response)
+    } catch (error) {
+      connection.hasFailed = true
+      return Promise.resolve().then(() => this.#reject(error))
+    }
+  }
+
+  #run(
+    exchange: Exchange<S>,
+    task: Task<Response | Promise<Response>>,
+  ): Response | Promise<Response> {
+    try {
+      const { job } = exchange
+      const started = job.client.isSliceOver
+        ? this.#scheduler.enqueue(job, task)
+        : this.#scheduler.run(job, task)
+      // A promise adopts the promise that the task returns.
+      const response = started as Response | Promise<Response>
+      if (!(response instanceof Promise)) return response
+      return response.catch((error: unknown) => this.#fail(exchange, error))
+    } catch (error) {
+      return Promise.resolve().then(() => this.#fail(exchange, error))
+    }
+  }
+
+  *#serve(exchange: Exchange<S>, reader: Reader): Task<Response | Promise<Response>> {
+    const { job } = exchange
+    let outcome: unknown
+    try {
+      outcome = yield* this.#dispatch(exchange, reader)
+    } catch (error) {
+      job.client.hasFailed = true
+      throw error
+    }
+    job.onDispatched?.(true)
+    if (isTask(outcome)) outcome = yield* outcome
+    if (exchange.quota !== null) {
+      const nowMs = this.#services.clock.monotonicMs()
+      exchange.quota.chargeRequest(exchange.requestBytes, nowMs - job.takeBusyMs(nowMs))
+    }
+    if (outcome instanceof Promise) return this.#respondAfter(exchange, outcome)
+    return yield* this.#respond(exchange, outcome)
+  }
+
+  /** Returns what the handler returned, or the response to a denied request. */
+  *#dispatch(exchange: Exchange<S>, reader: Reader): Task<unknown> {
+    const { entry, header, job, earlier } = exchange
+    const { client: connection } = job
+    // `hasFailed` cannot decide this, because a later request may have set it.
+    if (earlier !== undefined && !(yield* awaited(earlier)))
+      throw new CloseConnection('an earlier request has failed')
+    const request = yield* formatOf(exchange).codec.decodeRequest(reader)
+    checkRequestNames(request, reader)
+    yield
+    job.stage = 'authorizing'
+    const caller = this.#accessControl.callerOf(connection, job.name, header)
+    exchange.quota = this.quotas.forRequest(connection, header)
+    const context = createContext(this.#services, connection, header, caller, exchange.quota)
+    const restricted =
+      caller === unrestricted ? null : yield* authorize(entry.handler, request, context)
+    const isRead = readOnlyApiKeys.has(job.apiKey) || logReadApiKeys.has(job.apiKey)
+    job.stage = isRead ? 'reading' : 'changing'
+    if (restricted === null) return entry.handler.handle(request, context)
+    if ('response' in restricted) return restricted.response
+    exchange.mergeResponse = restricted.mergeResponse
+    return entry.handler.handle(restricted.allowedRequest, context)
+  }
+
+  /** A new task responds, because a suspended one would retain the request and need a timer. */
+  #respondAfter(exchange: Exchange<S>, outcome: Promise<unknown>): Promise<Response> {
+    return outcome.then(body => this.#runResponse(exchange, this.#respond(exchange, body)))
+  }
+
+  #runResponse(
+    exchange: Exchange<S>,
+    task: Task<Response | Promise<Response>>,
+  ): Response | Promise<Response> {
+    const response = this.#scheduler.run(exchange.job, task) as Response | Promise<Response>
+    if (exchange.job.apiKey !== apis.fetch.key) return response
+    // This check follows the task, because other jobs may run in the rest of its last slice.
+    return response instanceof Promise
+      ? response.then(parts => this.#dropInvalidRegions(exchange, parts))
+      : this.#dropInvalidRegions(exchange, response)
+  }
+
+  /** Each repetition removes at least one region. */
+  #dropInvalidRegions(exchange: Exchange<S>, response: Response): Response | Promise<Response> {
+    if (exchange.fetched === null || response?.some(isInvalidRegion) !== true) return response
+    const body = withoutInvalidRegions(exchange.fetched)
+    return this.#runResponse(exchange, this.#encode(exchange, body))
+  }
+
+  *#respond(exchange: Exchange<S>, outcome: unknown): Task<Response | Promise<Response>> {
+    const { job, quota, mergeResponse } = exchange
+    const result = isTask(outcome) ? yield* outcome : outcome
+    if (result instanceof Promise) return this.#respondAfter(exchange, result)
+    const body = mergeResponse === null ? result : yield* resultOf(mergeResponse(result))
+    job.stage = 'encoding'
+    const { errors } = formatOf(exchange)
+    // Handlers omit the throttle time, so it is 0 unless a quota sets it.
+    const response =
+      body === null
+        ? null
+        : yield* this.#encode(exchange, quota?.respond(body, each => each) ?? body)
+    const nowMs = this.#services.clock.monotonicMs()
+    quota?.chargeEncoding(job.takeBusyMs(nowMs))
+    const errorCode = errors.errorCode(errorCodeIn(body))
+    this.#recordMetrics(exchange, response, errorCode, nowMs)
+    if (this.#services.logLevels?.isEnabled('debug', 'requests') === true)
+      this.#logRequest(exchange, response, errorCode, nowMs)
+    return response
+  }
+
+  *#encode(exchange: Exchange<S>, body: unknown): Task<Response> {
+    const { entry, header, job } = exchange
+    const { codec, errors } = formatOf(exchange)
+    const writer = responseWriter(entry.handler.api, header.apiVersion, header.correlationId)
+    if (job.apiKey === apis.fetch.key) exchange.fetched = body as FetchResponse
+    // The records of a fetch have their own reservation.
+    else if (job.apiKey !== apis.shareFetch.key) job.output = writer
+    yield* codec.encodeResponse(writer, body, errors)
+    return writer.finishFrame()
+  }
+
+  #fail({ job, entry, header }: Exchange<S>, error: unknown): never {
+    job.releaseMemory()
+    job.onDispatched?.(false)
+    if (error instanceof JobCancelled) {
+      // A client could otherwise escape its quota by disconnecting.
+      this.quotas.forRequest(job.client, header)?.chargeWorkerTime(job.busyMs)
+      throw new CloseConnection('the client has disconnected')
+    }
+    // Encoding changes no state, so not even an assertion failure stops the node.
+    if (job.stage === 'encoding') this.#reject(this.#closeAfter(error, `${job.name} responses`))
+    this.#reject(error, job.stage === 'decoding' ? undefined : entry.handler.api)
+  }
+
+  #parse(connection: ConnectionContext, frame: Uint8Array, nowMs: number): Parsed<S> {
+    if (frame.length < headerStartBytes)
+      throw new CloseConnection(`request header too short: ${frame.length} bytes`)
+    const reader = requestReader(frame)
+    const apiKey = reader.int16()
+    const apiVersion = reader.int16()
+    if (connection.sasl !== undefined) connection.sasl.checkRequestAllowed(apiKey, nowMs)
+    else if (connection.principal === null)
+      throw new CloseConnection('the client has not authenticated')
+    const entry = this.#entries.get(apiKey)
+    if (entry === undefined) throw new CloseConnection(`unknown api key ${apiKey}`)
+    const { min, max } = entry.handler.versions
+    if (apiVersion < min || apiVersion > max) {
+      if (apiKey !== apis.apiVersions.key) {
+        throw new CloseConnection(`${entry.handler.api.name} v${apiVersion} is not supported`)
+      }
+      return { kind: 'responded', response: this.#unsupportedVersionResponse(reader.int32()) }
+    }
+    reader.position = 0
+    const header = decodeRequestHeader(reader)
+    return { kind: 'request', entry, header, reader }
+  }
+
+  /**
+   * KIP-511: an unsupported ApiVersions version gets a v0 response that lists only ApiVersions
+   * itself. Given the full table, franz-go would not retry and would never discover the features.
+   */
+  #unsupportedVersionResponse(correlationId: number): readonly ResponsePart[] {
+    return encodeResponse(apis.apiVersions, 0, correlationId, {
+      errorCode: errorCodes.UNSUPPORTED_VERSION,
+      apiKeys: this.#advertised.filter(({ apiKey }) => apiKey === apis.apiVersions.key),
+    })
+  }
+
+  #recordMetrics(
+    { entry: { handler, metrics }, requestBytes, startMs }: Exchange<S>,
+    response: Response,
+    errorCode: number,
+    nowMs: number,
+  ): void {
+    metrics.requests.add()
+    metrics.requestBytes.add(requestBytes)
+    metrics.totalTime.record(nowMs - startMs)
+    if (response !== null) for (const part of response) metrics.responseBytes.add(part.length)
+    if (errorCode !== errorCodes.NONE)
+      this.#services.metrics.countError(handler.api.name, errorInfo(errorCode).name)
+  }
+
+  /** Unlike Kafka, this omits the bodies, which can contain records and credentials. */
+  #logRequest(exchange: Exchange<S>, response: Response, errorCode: number, nowMs: number): void {
+    const { header, job, requestBytes, startMs } = exchange
+    const fields = {
+      api: job.name,
+      apiVersion: header.apiVersion,
+      correlationId: header.correlationId,
+      clientId: header.clientId?.slice(0, loggedClientIdLengthMax) ?? null,
+      principal: job.client.principal,
+      client: job.client.remoteAddress,
+      listener: job.client.listenerName,
+      requestBytes,
+      responseBytes: response?.reduce((sum, part) => sum + part.length, 0) ?? 0,
+      elapsedMs: Math.round((nowMs - startMs) * 1000) / 1000,
+      ...(errorCode !== errorCodes.NONE && { error: errorInfo(errorCode).name }),
+    }
+    this.#services.logEvent('debug', 'request completed', fields, 'requests')
+  }
+
+  /**
+   * An assertion failure in a handler that uses replicated state propagates and stops the node.
+   * Any other error closes only its connection, because a client must not be able to stop a broker.
+   */
+  #reject(error: unknown, api?: Api): never {
+    this.#services.metrics.rejectedRequests.add()
+    if (error instanceof CloseConnection) throw error
+    if (error instanceof AssertionError && api && !readOnlyApiKeys.has(api.key)) throw error
+    if (error instanceof ProtocolError) throw new CloseConnection(error.message, { cause: error })
+    throw this.#closeAfter(error, api ? `${api.name} requests` : 'request decoding')
+  }
+
+  #closeAfter(error: unknown, place: string): CloseConnection {
+    this.#services.logEvent('error', 'request failed', unexpectedErrorFields(place, error))
+    return new CloseConnection('internal error while handling the request', { cause: error })
+  }
+}
+
+type Parsed<S> =
+  | { readonly kind: 'responded'; readonly response: readonly ResponsePart[] }
+  | {
+      readonly kind: 'request'
+      readonly entry: Entry<S>
+      readonly header: RequestHeader
+      /** Positioned at the body. */
+      readonly reader: Reader
+    }
+
+/** Creates a request's handler context. The services are its prototype, so they are not copied. */
+function createContext<S extends AdminServices>(
+  services: S,
+  connection: ConnectionContext,
+  header: RequestHeader,
+  caller: Caller,
+  quota: RequestQuota | null,
+): S & RequestOrigin {
+  const context = Object.create(services) as S & {
+    -readonly [K in keyof RequestOrigin]: RequestOrigin[K]
+  }
+  context.connection = connection
+  context.header = header
+  context.caller = caller
+  context.quota = quota
+  return context
+}
+
+const formatOf = <S>({ entry, header: { apiVersion } }: Exchange<S>): Format =>
+  (entry.formats[apiVersion] ??= {
+    codec: serverCodecOf(entry.handler.api, apiVersion),
+    errors: errorTranslator(entry.handler.api, apiVersion),
+  })
+
+/** The top-level error code of a response. Handlers count per-item errors themselves. */
+function errorCodeIn(body: unknown): number {
+  if (typeof body !== 'object' || body === null || !('errorCode' in body)) return errorCodes.NONE
+  return typeof body.errorCode === 'number' ? body.errorCode : errorCodes.NONE
+}
