@@ -148,19 +148,19 @@ export const backlog: Fault = {
   variants: [
     { plan: withBurst('growing', 'growing bursts', () => ({ trigger: 'accepted' })) },
     {
-      summary: 'Writes stall meanwhile',
+      summary: 'Writes to Kafka or to a dependency stall during the burst',
       plan: withBurst('during a stall', 'stalled output', placeStall),
       holdInput: fault => fault.host.setup.scenario?.dependency && failDependency.holdInput(fault),
       start: stallOutput,
     },
     {
-      summary: 'Some requests to a dependency are slow',
+      summary: 'Some requests to a dependency are slow during the burst',
       adds: ['dependency outage'],
       plan: withBurst('during a stall', 'slow requests', placeSlowRequests),
       ...failDependency,
     },
     {
-      summary: 'Delayed writes fail',
+      summary: 'Produce requests are delayed during the burst, and then fail',
       adds: ['write error'],
       plan: withBurst('during failures', 'produce errors', facts => facts.outputs.length > 0 && {}),
       unconfirmed,
@@ -168,7 +168,8 @@ export const backlog: Fault = {
       start: failWritesInBurst,
     },
     {
-      summary: 'Repeated crashes during calls, if `crash-in-flight` is requested',
+      summary:
+        'If `crash-in-flight` is requested, the application crashes repeatedly during a burst of calls',
       adds: ['crash'],
       plan: withBurst(
         'during failures',
@@ -180,7 +181,7 @@ export const backlog: Fault = {
       start: crashInBurst,
     },
     {
-      summary: 'A rebalance',
+      summary: 'The group rebalances while the application works through the backlog',
       adds: ['rebalance'],
       plan: withBurst(
         'at startup',
@@ -196,7 +197,7 @@ export const backlog: Fault = {
       respond: rebalanceInBacklog,
     },
     {
-      summary: 'A crash',
+      summary: 'The application crashes after its first commit in the backlog',
       adds: ['crash'],
       plan: withBurst(
         'at startup',
@@ -207,7 +208,7 @@ export const backlog: Fault = {
       respond: crashAfterCommit,
     },
     {
-      summary: 'A graceful restart',
+      summary: 'The application is restarted while it works through the backlog',
       adds: ['graceful restart', 'crash'],
       plan: withBurst(
         'at startup',
@@ -217,7 +218,8 @@ export const backlog: Fault = {
       start: restartGracefully,
     },
     {
-      summary: 'If requested, a rebalance in a backlog that outlasts the rebalance timeout',
+      summary:
+        'If this fault is requested, the group rebalances in a backlog that takes longer to process than the rebalance timeout',
       adds: ['rebalance'],
       plan: withBurst(
         'at startup',

@@ -183,7 +183,7 @@ const atMemberInput = (facts: Facts): Scenario[] =>
 /** In the test's process, a handler that retries would outlive its instance. */
 const overlaps = (kinds: readonly UsedDependency['kind'][]): Variant[] => [
   {
-    summary: 'A graceful restart meanwhile',
+    summary: 'The application is restarted during the failure',
     only: 'command',
     // A handler that is blocked until the stop times out is killed with uncommitted work.
     adds: ['graceful restart', 'crash'],
@@ -191,14 +191,14 @@ const overlaps = (kinds: readonly UsedDependency['kind'][]): Variant[] => [
     ...during(restartGracefully),
   },
   {
-    summary: 'A crash meanwhile',
+    summary: 'The application crashes during the failure',
     only: 'command',
     adds: ['crash'],
     plan: failing(kinds, 'crash', atRestartableInput),
     ...during(crash),
   },
   {
-    summary: 'A rebalance meanwhile',
+    summary: 'The group rebalances during the failure',
     only: 'command',
     adds: ['rebalance'],
     plan: failing(kinds, 'rebalance', atMemberInput),
@@ -223,12 +223,12 @@ function afterEachRequest(facts: Facts, { requestCount = 0 }: UsedDependency): S
 
 const partialFailures: readonly Variant[] = [
   {
-    summary: 'A response is lost',
+    summary: 'The dependency executes a request, but its response is lost',
     plan: failing(['tcp'], 'lost response', atLastInput, { failure: 'lost response' }),
     ...during(awaitHit),
   },
   {
-    summary: 'HTTP requests get 503, 429 and 500',
+    summary: 'An HTTP dependency responds with the status codes 503, 429 and 500',
     plan: failing(
       ['tcp'],
       'error status',
@@ -238,7 +238,7 @@ const partialFailures: readonly Variant[] = [
     ...failDependency,
   },
   {
-    summary: 'Only some requests fail',
+    summary: 'Some requests to the dependency fail, while others succeed',
     plan: failing(
       ['tcp'],
       'intermittent errors',
@@ -249,7 +249,7 @@ const partialFailures: readonly Variant[] = [
     ...during(failIntermittently),
   },
   {
-    summary: 'It fails at startup',
+    summary: 'The dependency is down when the application starts',
     only: 'command',
     plan: failing(['tcp'], '', facts =>
       atInput(facts)[0] ? [{ label: 'at startup', trigger: 'startup', phase: 'early' }] : [],
@@ -257,14 +257,14 @@ const partialFailures: readonly Variant[] = [
     ...during(failAtStartup),
   },
   {
-    summary: "A crash after each of a record's requests",
+    summary: 'The application crashes between the requests that it makes for one record',
     only: 'command',
     adds: ['crash'],
     plan: failing(['tcp'], '', afterEachRequest, { failure: 'stalled response' }),
     ...during(crash),
   },
   {
-    summary: 'A crash while one request stalls',
+    summary: 'The application crashes while one request to the dependency is stalled',
     only: 'command',
     adds: ['crash'],
     plan: failing(['tcp'], 'stalled request', atRestartableInput, { failure: 'stalled request' }),

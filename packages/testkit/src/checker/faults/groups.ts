@@ -49,7 +49,7 @@ export const groupFaults: readonly Fault[] = [
         causesRejoin: true,
       },
       {
-        summary: 'Repeated evictions, then an interrupted rebalance',
+        summary: 'The consumers are removed twice, and a later rebalance is interrupted',
         only: 'command',
         plan: facts =>
           inRounds(

@@ -95,7 +95,7 @@ export const inputFaults: readonly Fault[] = [
     variants: [
       firstRecord(null),
       {
-        summary: 'One is mid-batch, and one last',
+        summary: 'One null value is in the middle of a batch, and one ends a partition',
         ...ofSpec('planTombstones'),
       },
     ],
@@ -109,7 +109,7 @@ export const inputFaults: readonly Fault[] = [
     variants: [
       firstRecord(malformedValue),
       {
-        summary: 'Truncated values, and copies with an invalid field or key, also in calls',
+        summary: 'Input records or calls have a truncated value, or an invalid field or key',
         ...ofSpec('planMalformedInput'),
       },
     ],

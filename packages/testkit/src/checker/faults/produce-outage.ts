@@ -180,7 +180,7 @@ export const produceOutage: Fault = {
     },
     {
       ...outage,
-      summary: 'The flush at shutdown fails',
+      summary: 'The application is stopped, and the writes that it flushes at shutdown fail',
       adds: ['graceful restart', 'crash'],
       // Only input from a topic can be read again after a failed flush.
       plan: facts =>

@@ -119,7 +119,7 @@ export const produceFaults: readonly Fault[] = [
     variants: [
       { plan: atWrites, respond: loseResponse },
       {
-        summary: 'The same for the commit of a transaction',
+        summary: 'A transaction is committed, but the response is lost',
         only: 'command',
         plan: atTransactionCommit,
         respond: loseResponse,

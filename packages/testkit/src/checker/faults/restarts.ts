@@ -263,7 +263,7 @@ export const restartFaults: readonly Fault[] = [
         start: restartGracefully,
       },
       {
-        summary: 'Three restarts, with little or no input in between',
+        summary: 'The application is restarted three times, with little or no input in between',
         only: 'command',
         plan: facts => inRounds('repeated restarts', 'restarts', atStreamDeliveries(facts)),
         start: restartRepeatedly,

@@ -113,7 +113,7 @@ export const rollingRestart: Fault = {
       start: restartNodes,
     },
     {
-      summary: 'The application restarts during those errors',
+      summary: 'The application restarts while leaders and coordinators are unavailable',
       adds: ['graceful restart', 'crash'],
       plan: facts => inRounds('application restart', 'restarts', atStreamDeliveries(facts)),
       start: startDuringErrors,

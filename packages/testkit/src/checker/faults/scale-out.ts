@@ -207,7 +207,7 @@ const atJoinableGroups = (facts: Facts): Scenario[] =>
   )
 
 export const crashAfterRevocation: Variant = {
-  summary: 'A crash just after a revocation',
+  summary: 'The application crashes just after its partitions are revoked',
   only: 'command',
   adds: ['scale-out'],
   plan: facts => inRounds('after a revocation', 'mid-stream', atJoinableGroups(facts)),
@@ -237,7 +237,7 @@ export const scaleOut: Fault = {
   variants: [
     { plan: atJoinableGroups, ...atHeartbeat(addMember) },
     {
-      summary: 'All partitions leave and return in steps',
+      summary: 'The other member takes all partitions in steps, and then returns them',
       only: 'command',
       plan: facts => inRounds('all partitions move', 'rounds', atJoinableGroups(facts)),
       ...atHeartbeat(scaleOutInSteps),
