@@ -125,7 +125,7 @@ describe('revocation', () => {
     expect(await isServed(connection)).toBe(keepsConnection)
   })
 
-  test('a user can delete itself completely, and is told so', async () => {
+  test('a user can delete itself completely, and gets a successful response', async () => {
     await addUser('leaver', [sha256, sha512])
     await allow('leaver', 4, 'kafka-cluster')
     await deleteUser(clientOf('leaver', sha256), 'leaver', [sha256, sha512])
