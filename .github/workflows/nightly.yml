@@ -29,7 +29,7 @@ jobs:
           - any-language test-command/backpressure oauth-tokens
           - manual tutorials images zookeeper more-console bench-tests
           - installs releases runtimes
-          - trial rolling-upgrade link-credentials released-types cached-directory
+          - trial rolling-upgrade link-credentials cached-directory
           - kafka-launcher client-progress mutations/run seed-runner shrink election-model
           - differential expired-tombstone command-faults
           - input-history overloaded-sweep call-faults test-command/final-values

@@ -63,17 +63,10 @@ const reexported = (name: string): Declared => ({
 
 const introduction = `# Exports
 
-Every name that the \`trimaran\` package exports. Releases add exports but never remove them. See the
-[API report](api-report.md) for signatures and [Test clusters](/docs/testing/test-clusters.md)
-for examples.
-
-Programs that compiled with an earlier release keep compiling, with three exceptions. Enumerations
-in results, such as error codes and event kinds, can gain values. A node's \`raft\`, \`controller\`,
-\`broker\` and \`statusSources()\` are internal, and only their status fields are stable. Their
-other released members are deprecated and stay declared while they exist, and new class members are
-not declared. The \`nemesis\` of the deprecated \`Scene\` is optional, and must be a \`Nemesis\` if
-present. A \`Scene\` is assignable to \`ScenarioContext\`, but a type or a copy derived from it is not.
-Neither type can be augmented.
+Every name that the \`trimaran\` package exports. See
+[Test clusters](/docs/testing/test-clusters.md) for examples, and the package's type declarations
+for signatures. Enumerations in results, such as error codes and event kinds, can gain values in any
+release.
 `
 
 /** Returns the page and the names that lack a doc comment. */

@@ -1,30 +1,21 @@
 /**
  * Builds the package into generated/, unless it is up to date.
  *
- *   --docs      also updates the exports page, the API report and npm's lockfile
+ *   --docs      also updates the exports page and npm's lockfile
  *   --check     also fails if those or the root manifest are out of date, or if the console's page
  *               exceeds its size budget
  *   --no-types  omits the type declarations, which the image does not need
  */
-import { existsSync, readFileSync, writeFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { writeCommit } from './commit.ts'
-import { toEntryFileName, generated, publicEntries, root } from './entries.ts'
+import { generated, root } from './entries.ts'
 import { exportsPage } from './exports-page.ts'
 import { manifestIn, manifestProblems } from './manifest.ts'
 import { npmLockfileDifferences, writeNpmLockfile } from './npm-lockfile.ts'
 import { budgetProblems, pageSizes } from './page-budget.ts'
 import { unlessBuilt } from './stamp.ts'
-
-async function buildApiReport(): Promise<string> {
-  // Loaded on demand, because an installation does not need the parser.
-  const { apiReport } = await import('./api-report.ts')
-  const entries = [...publicEntries().keys()].map(
-    subpath => [`trimaran${subpath.slice(1)}`, `${toEntryFileName(subpath)}.d.ts`] as const,
-  )
-  return apiReport(generated, new Map(entries))
-}
 
 async function main(): Promise<void> {
   const { docs, check, types } = parseArgs({
@@ -47,16 +38,10 @@ async function main(): Promise<void> {
     problems.push(`package-lock.json is out of date (${outdated}); run npm run package`)
   problems.push(...budgetProblems(pageSizes(join(generated, 'web'))))
   if (missing.length > 0) problems.push(`these exports have no doc comment: ${missing.join(', ')}`)
-  const pages = {
-    'docs/reference/exports.md': page,
-    'docs/reference/api-report.md': await buildApiReport(),
-  }
-  for (const [path, text] of Object.entries(pages)) {
-    const file = join(root, path)
-    if (docs) writeFileSync(file, text)
-    else if (!existsSync(file) || text !== readFileSync(file, 'utf8'))
-      problems.push(`${path} is out of date; run npm run package and review the diff`)
-  }
+  const path = 'docs/reference/exports.md'
+  if (docs) writeFileSync(join(root, path), page)
+  else if (page !== readFileSync(join(root, path), 'utf8'))
+    problems.push(`${path} is out of date; run npm run package and review the diff`)
   if (problems.length > 0) throw new Error(problems.join('\n'))
 }
 

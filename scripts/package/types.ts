@@ -2,16 +2,11 @@
  * Writes one file of types per subpath, from the declarations in .types that its exports can reach.
  */
 import { existsSync, globSync, readFileSync, writeFileSync } from 'node:fs'
-import { dirname, join, relative, sep } from 'node:path'
+import { dirname, join } from 'node:path'
 import { type OutputChunk, type Plugin, rolldown } from 'rolldown'
 import { dts } from 'rolldown-plugin-dts'
 import { isWorkspaceModule } from './bundle.ts'
 import { toEntryFileName, publicEntries, publicPackage, root } from './entries.ts'
-import {
-  isInternalPackage,
-  readReleasedMembers,
-  restrictInternalClasses,
-} from './internal-classes.ts'
 
 const types = join(root, '.types')
 
@@ -33,19 +28,6 @@ const declared: Plugin = {
   },
 }
 
-/** Runs before bundling, so that types which only hidden members use are left out too. */
-function withoutNewInternals(): Plugin {
-  const released = readReleasedMembers()
-  return {
-    name: 'without-new-internals',
-    load(id) {
-      const [name = ''] = relative(types, id).split(sep)
-      if (!id.endsWith('.d.ts') || !isInternalPackage(name)) return null
-      return restrictInternalClasses(readFileSync(id, 'utf8'), released)
-    },
-  }
-}
-
 export async function bundleTypes(directory: string): Promise<void> {
   const input = [...publicEntries()].map(([subpath, file]) => [
     toEntryFileName(subpath),
@@ -57,11 +39,7 @@ export async function bundleTypes(directory: string): Promise<void> {
     platform: 'node',
     external: id => !isWorkspaceModule(id),
     checks: { bundlerTimings: false, pluginTimings: false },
-    plugins: [
-      declared,
-      withoutNewInternals(),
-      dts({ dtsOnly: true, generator: 'oxc', oxc: {}, tsconfig: false }),
-    ],
+    plugins: [declared, dts({ dtsOnly: true, generator: 'oxc', oxc: {}, tsconfig: false })],
   })
   await bundle.write({ dir: directory, format: 'es', chunkFileNames: 'types-[name].d.ts' })
   await bundle.close()

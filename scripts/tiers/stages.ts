@@ -94,7 +94,7 @@ export const stages: readonly (CommandStage | TestStage)[] = [
   {
     tier: 'check',
     name: 'package',
-    about: 'the package build, its manifest and its API report',
+    about: 'the package build, its manifest and its exports',
     command: ['node', 'scripts/package/main.ts', '--check'],
   },
 

@@ -147,7 +147,7 @@ describe.each([
   })
 
   test.each([
-    ['ES modules and CommonJS', 'types.mts types.cts released-types.mts --module nodenext'],
+    ['ES modules and CommonJS', 'types.mts types.cts --module nodenext'],
     ['bundlers', 'types.mts --module esnext --moduleResolution bundler'],
   ])('its types compile for %s', async (_, args) => {
     const target = '--target es2024 --lib es2024,esnext.disposable --types node'

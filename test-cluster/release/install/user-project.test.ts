@@ -15,7 +15,7 @@ import { dirname, join } from 'node:path'
 import ts from 'typescript-5'
 import { expect, onTestFinished, test } from 'vitest'
 
-const root = join(import.meta.dirname, '../../../..')
+const root = join(import.meta.dirname, '../../..')
 const read = file => readFileSync(join(root, file), 'utf8')
 
 function createProject() {
@@ -37,7 +37,6 @@ function createProject() {
   for (const name of Object.keys(JSON.parse(read('examples/package.json')).devDependencies))
     if (name !== 'trimaran') link('examples', name)
   copy(['examples/**/*.ts'], '.')
-  cpSync(join(import.meta.dirname, 'scenarios.mts'), pathOf('src/scenarios.mts'))
   writeFileSync(pathOf('test/readme.test.ts'), /^```ts\n(.*?)^```/ms.exec(read('README.md'))[1])
   writeFileSync(pathOf('src/billing.ts'), "export * from '../examples/bugs/billing.ts'")
   return project
