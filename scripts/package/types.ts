@@ -19,8 +19,12 @@ const declared: Plugin = {
   resolveId(id, importer) {
     if (id.startsWith('@trimaran/')) {
       const [, name = '', ...path] = id.split('/')
-      const module = join(types, name, ...path)
-      return existsSync(`${module}.d.ts`) ? `${module}.d.ts` : join(module, 'index.d.ts')
+      const { exports } = JSON.parse(
+        readFileSync(join(root, 'packages', name, 'package.json'), 'utf8'),
+      ) as { readonly exports: Readonly<Record<string, string>> }
+      const source = exports[['.', ...path].join('/')]
+      if (source === undefined) throw new Error(`${importer} imports ${id}, which is not exported`)
+      return join(types, name, source.replace(/^\.\/src\/(.*)\.ts$/, '$1.d.ts'))
     }
     if (importer === undefined || !id.startsWith('.')) return null
     const path = join(dirname(importer), id.replace(/\.ts$/, '.d.ts'))
