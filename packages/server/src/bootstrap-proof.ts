@@ -20,7 +20,7 @@ const reportEveryMs = 30_000
  */
 const probesPerAddress = 16
 
-export interface StartupWaitPorts {
+interface StartupWaitPorts {
   readonly logEvent: LogEvent
   /** Sets what /readyz says that the node waits for, or clears it with null. */
   readonly reportWait: (reason: string | null) => void

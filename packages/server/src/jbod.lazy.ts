@@ -2,4 +2,4 @@
 export { DirectoryGenerations } from './node/directory-generations.ts'
 export { openLogDirs } from './node/open-log-dirs.ts'
 export { SecondaryDisk, withLogDirectory } from './node/secondary-disk.ts'
-export { findOutdatedDirectories, readGenerationFile } from '@trimaran/log/generation-file'
+export { findOutdatedDirectories } from '@trimaran/log/generation-file'

@@ -1,7 +1,9 @@
 import { Semaphore } from '@trimaran/common'
+import type { ClusterNode } from './node.ts'
 import { type RunningNode, serveRecoveryRequests } from './recovery/recovery-request.ts'
 
 interface Options extends Omit<RunningNode, 'runWhileStopped'> {
+  readonly node: () => ClusterNode | null
   readonly stop: (handOver: boolean) => Promise<void>
   readonly start: () => Promise<unknown>
 }

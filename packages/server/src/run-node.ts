@@ -26,10 +26,10 @@ import { LazyConsole, type ConsoleNode } from './console/lazy-console.ts'
 import { reportBlockedRecovery, waitForDirectories } from './directory-waits.ts'
 import type { FaultInjector } from './fault-injector.ts'
 import { storedDiscoveryState, type StoredDiscoveryState } from '@trimaran/config/zookeeper'
-import type { DiscoveryPorts } from './zookeeper-discovery/discovery.ts'
+import type { DiscoveryPorts } from './zookeeper-discovery/ports.ts'
 import { StartupDiskSpace } from './startup-disk-space.ts'
 import type { ClusterNode } from './node.ts'
-import { checkDoorsBeforeStart } from './exposure/decide.ts'
+import { checkDoorsBeforeStart, requireClosedDoors } from './exposure/decide.ts'
 import { collectSockets } from './exposure/sockets.ts'
 import { loadHttpAccess, writeLocalToken } from './http/http-access.ts'
 import { type HttpServer, serveHttp } from './http/http-server.ts'
@@ -321,7 +321,8 @@ async function open(
     onHttp,
     localTokenFile,
   })
-  const ports = { random, logEvent, host: () => host, reportWait: http?.reportWait ?? (() => {}) }
+  const reportWait = http?.reportWait ?? (() => {})
+  const ports = { random, logEvent, host: () => host, reportWait, requireClosedDoors }
   const { config, clusterId } = await initializeIdentity(initialConfig, stored, space, ports)
   // No other node can have a newly generated cluster ID, so such a node need not wait for an
   // existing quorum before it bootstraps.

@@ -1,6 +1,11 @@
-import { consumerOffsetsTopic, shareGroupStateTopic } from '@trimaran/broker'
 import { Prng, randomUuid } from '@trimaran/common'
-import { configKey, emptyImage, mirrorProducerIdMin } from '@trimaran/metadata'
+import {
+  configKey,
+  consumerOffsetsTopic,
+  emptyImage,
+  mirrorProducerIdMin,
+  shareGroupStateTopic,
+} from '@trimaran/metadata'
 import { expect, test } from 'vitest'
 import { withStoredPartitions } from '../src/recovery/recover-quorum.ts'
 

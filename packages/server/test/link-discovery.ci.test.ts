@@ -8,6 +8,7 @@ import { configOf, dial, node } from '@trimaran/test-support/transport/secured-p
 import { openLinkAuthenticator } from '@trimaran/transport/link-security/open-authenticator'
 import { systemRandom } from '@trimaran/runtime/random'
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest'
+import { requireClosedDoors } from '../src/exposure/decide.ts'
 import { discoverCluster } from '../src/zookeeper-discovery/discovery.ts'
 import { Ensemble } from '../src/zookeeper-discovery/ensemble.ts'
 import { findCluster } from '../src/zookeeper-discovery/first-start.ts'
@@ -60,7 +61,12 @@ test('a secured broker without link credentials may bootstrap a cluster, but not
     const step = { kind: 'start', joinResult }
     vi.spyOn(Ensemble.prototype, 'updateRoster').mockResolvedValue({ step })
     const stored = { isNew: true, role: null, nodeId: null, clusterId: null }
-    const ports = { random: systemRandom(), logEvent: () => {}, reportWait: () => {} }
+    const ports = {
+      random: systemRandom(),
+      logEvent: () => {},
+      reportWait: () => {},
+      requireClosedDoors,
+    }
     return discoverCluster(config, config.discovery, stored, ports)
   }
   expect(await discoverAs('founder')).toMatchObject({ role: 'founder' })

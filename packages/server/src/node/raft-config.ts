@@ -1,31 +1,18 @@
 import { type Clock, type Random, randomUuid } from '@trimaran/common'
 import { newestFormatVersion, type Settings } from '@trimaran/metadata'
-import type { HistoryName, QuorumCheckpoint, RaftConfig } from '@trimaran/raft'
+import type { QuorumCheckpoint, RaftConfig } from '@trimaran/raft'
+import { newHistoryId } from '@trimaran/storage/new-history-id'
 import type { NodeConfig } from './node-options.ts'
 import { replacesUnresponsiveLeader } from './peer-monitor.ts'
 
 /** A running cluster dials each of its members at least once a second. */
 const restoreDelayMs = 1_500
 
-interface Ports {
-  readonly clock: Pick<Clock, 'wallMs'>
-  readonly random: Random
-}
-
-/**
- * Returns a new quorum history ID, a timestamp with a random suffix. It distinguishes quorums that
- * have the same cluster ID but were bootstrapped or recovered separately.
- */
-export function newHistoryId({ clock, random }: Ports): HistoryName {
-  const time = new Date(clock.wallMs()).toISOString().replaceAll(/[-:.]/g, '')
-  return `${time}_${randomUuid(random).slice(0, 8)}`
-}
-
 export function buildRaftConfig(
   config: NodeConfig,
   settings: Settings,
   recorded: QuorumCheckpoint | null,
-  ports: Ports,
+  ports: { readonly clock: Pick<Clock, 'wallMs'>; readonly random: Random },
 ): RaftConfig {
   const isVoter = config.voters.some(({ nodeId }) => nodeId === config.nodeId)
   return {

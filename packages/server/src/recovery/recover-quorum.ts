@@ -3,7 +3,6 @@
  * I/O. The quorum history is the ID of a quorum's bootstrap and of each later `quorum recover`.
  */
 import { hash } from 'node:crypto'
-import { shareGroupStateTopic } from '@trimaran/broker'
 import { type BrokerId, noLeader, type Uuid, type Voter } from '@trimaran/common'
 import {
   Delta,
@@ -20,6 +19,7 @@ import {
   snapshotRecords,
   parseMirrorDetails,
   stateAfterRecovery,
+  shareGroupStateTopic,
 } from '@trimaran/metadata'
 import {
   decodeVoters,

@@ -4,10 +4,14 @@
  */
 import { existsSync } from 'node:fs'
 import { basename, join } from 'node:path'
-import { consumerOffsetsTopic, shareGroupStateTopic, transactionStateTopic } from '@trimaran/broker'
 import { ClusterError, type Offset, type Voter } from '@trimaran/common'
-import { readGenerationFile } from '../jbod.lazy.ts'
-import { Settings } from '@trimaran/metadata'
+import { readGenerationFile } from './jbod.lazy.ts'
+import {
+  consumerOffsetsTopic,
+  Settings,
+  shareGroupStateTopic,
+  transactionStateTopic,
+} from '@trimaran/metadata'
 import {
   compareLogs,
   descendsFrom,
@@ -24,7 +28,7 @@ import { findOwner, runInOwnedDirectory } from '@trimaran/config/directory-owner
 import { rejectHungDirectory } from '@trimaran/config/log-dirs'
 import type { ServerConfig } from '@trimaran/config/server-config'
 import { readQuorumCheckpoint } from '../node/quorum-checkpoint.ts'
-import { newHistoryId } from '../node/raft-config.ts'
+import { newHistoryId } from '@trimaran/storage/new-history-id'
 import { systemClock } from '@trimaran/runtime/clock'
 import { NodeDisk } from '@trimaran/storage/node-disk'
 import { loadLevel } from '@trimaran/storage/quorum-store/load-level'

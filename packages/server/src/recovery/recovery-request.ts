@@ -9,7 +9,7 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { type LogEvent, programmingErrorFields } from '@trimaran/common'
 import type { ServerConfig } from '@trimaran/config/server-config'
-import type { ClusterNode } from '../node.ts'
+import type { RaftDriver } from '@trimaran/raft'
 import { repeat } from '@trimaran/runtime/clock'
 import { removePath, renamePath } from '@trimaran/runtime/platform/busy-files'
 
@@ -76,10 +76,14 @@ export async function requestRecovery(
   return { failure: 'it accepted the request but did not respond; see its log' }
 }
 
+interface QuorumMember {
+  readonly raft: Pick<RaftDriver, 'status' | 'isWithdrawn'>
+}
+
 export interface RunningNode {
   readonly config: ServerConfig
   readonly logEvent: LogEvent
-  readonly node: () => ClusterNode | null
+  readonly node: () => QuorumMember | null
   /** Closes the node, does the work, and opens the node again. */
   readonly runWhileStopped: (work: () => Promise<void>) => Promise<void>
 }
@@ -100,7 +104,7 @@ export function serveRecoveryRequests(running: RunningNode): () => Promise<void>
   }
 }
 
-function lacksLeader(node: ClusterNode | null): boolean {
+function lacksLeader(node: QuorumMember | null): boolean {
   if (node === null) return false
   const { leaderId, role } = node.raft.status
   return (

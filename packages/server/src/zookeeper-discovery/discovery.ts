@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { type LogEvent, type Random, randomUuid } from '@trimaran/common'
+import { type LogEvent, randomUuid } from '@trimaran/common'
 import { type DiscoveryRole, rejectKafkaDataDirectory } from '@trimaran/config/data-directory'
 import type { ServerConfig } from '@trimaran/config/server-config'
 import {
@@ -10,23 +10,15 @@ import {
 } from '@trimaran/config/zookeeper'
 import { tryMachineLock } from '@trimaran/runtime/platform/process-lock'
 import { openLinkAuthenticator } from '@trimaran/transport/link-security/open-authenticator'
-import { requireClosedDoors } from '../exposure/decide.ts'
-import type { StartupWaitPorts } from '../bootstrap-proof.ts'
-import type { NodeHost } from '../node-host.ts'
 import { Ensemble } from './ensemble.ts'
 import { findCluster } from './first-start.ts'
 import { KnownPeers } from './known-peers.ts'
+import type { DiscoveryPorts } from './ports.ts'
 import { memberStep, type MemberContext } from './roster.ts'
 
 const pollIntervalMs = 1_000
 /** A joining broker normally receives the metadata log well within this time. */
 const joinTimeoutMs = 20_000
-
-export interface DiscoveryPorts extends StartupWaitPorts {
-  readonly random: Random
-  /** Returns null until the node's sockets and storage are open. */
-  readonly host: () => NodeHost | null
-}
 
 export interface Discovery {
   readonly config: ServerConfig
@@ -48,7 +40,7 @@ export async function discoverCluster(
   ports: DiscoveryPorts,
 ): Promise<Discovery> {
   rejectKafkaDataDirectory(config.dataDirectory)
-  const { random, logEvent } = ports
+  const { random, logEvent, requireClosedDoors } = ports
   const ensemble = discovery.ensemble === null ? null : new Ensemble(discovery.ensemble)
   const { sharedListener, nodeAdvertised } = discovery
   // Identifies this process in the broker list in ZooKeeper, even if it has no broker ID yet.

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { ClusterError, type NodeId } from '@trimaran/common'
 import type { ControllerRequests, QuorumReplica } from '@trimaran/metadata'
-import type { ClusterNode } from '../node.ts'
+import type { DiscoveryNode } from './ports.ts'
 
 /** Two voters are worse than one, because both are needed. Three survive the loss of any one. */
 const targetVoterCount = 3
@@ -32,7 +32,7 @@ export function nextVoter(
  * Promotes this node to voter when it is next in line, and returns once the quorum has three. Each
  * node adds only itself.
  */
-export async function becomeVoter(node: ClusterNode, nodeId: NodeId): Promise<void> {
+export async function becomeVoter(node: DiscoveryNode, nodeId: NodeId): Promise<void> {
   const isLive = (id: NodeId): boolean => node.image.brokers.get(id)?.fenced === false
   for (;;) {
     await node.whenImage(
