@@ -423,6 +423,9 @@ importers:
       '@trimaran/protocol':
         specifier: workspace:*
         version: link:../protocol
+      '@trimaran/quorum-recovery':
+        specifier: workspace:*
+        version: link:../quorum-recovery
       '@trimaran/registry':
         specifier: workspace:*
         version: link:../registry
@@ -447,6 +450,9 @@ importers:
       '@trimaran/testkit':
         specifier: workspace:*
         version: link:../testkit
+      '@trimaran/tiering':
+        specifier: workspace:*
+        version: link:../tiering
       commander:
         specifier: 'catalog:'
         version: 15.1.0
@@ -481,6 +487,9 @@ importers:
       '@trimaran/common':
         specifier: workspace:*
         version: link:../common
+      '@trimaran/log':
+        specifier: workspace:*
+        version: link:../log
       '@trimaran/metadata':
         specifier: workspace:*
         version: link:../metadata
@@ -616,6 +625,9 @@ importers:
       '@trimaran/metadata':
         specifier: workspace:*
         version: link:../metadata
+      '@trimaran/tiering':
+        specifier: workspace:*
+        version: link:../tiering
     devDependencies:
       fast-check:
         specifier: 'catalog:'
@@ -717,6 +729,9 @@ importers:
       '@trimaran/terminal':
         specifier: workspace:*
         version: link:../terminal
+      '@trimaran/zookeeper-discovery':
+        specifier: workspace:*
+        version: link:../zookeeper-discovery
       csv-parse:
         specifier: 'catalog:'
         version: 7.0.3
@@ -878,6 +893,36 @@ importers:
       snappy:
         specifier: 'catalog:'
         version: 7.4.3
+
+  packages/quorum-recovery:
+    dependencies:
+      '@trimaran/common':
+        specifier: workspace:*
+        version: link:../common
+      '@trimaran/config':
+        specifier: workspace:*
+        version: link:../config
+      '@trimaran/log':
+        specifier: workspace:*
+        version: link:../log
+      '@trimaran/metadata':
+        specifier: workspace:*
+        version: link:../metadata
+      '@trimaran/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+      '@trimaran/raft':
+        specifier: workspace:*
+        version: link:../raft
+      '@trimaran/runtime':
+        specifier: workspace:*
+        version: link:../runtime
+      '@trimaran/storage':
+        specifier: workspace:*
+        version: link:../storage
+      '@trimaran/transport':
+        specifier: workspace:*
+        version: link:../transport
 
   packages/raft:
     dependencies:
@@ -1043,6 +1088,9 @@ importers:
       '@trimaran/protocol':
         specifier: workspace:*
         version: link:../protocol
+      '@trimaran/quorum-recovery':
+        specifier: workspace:*
+        version: link:../quorum-recovery
       '@trimaran/raft':
         specifier: workspace:*
         version: link:../raft
@@ -1058,12 +1106,18 @@ importers:
       '@trimaran/storage':
         specifier: workspace:*
         version: link:../storage
+      '@trimaran/tiering':
+        specifier: workspace:*
+        version: link:../tiering
       '@trimaran/transport':
         specifier: workspace:*
         version: link:../transport
       '@trimaran/zero-copy':
         specifier: workspace:*
         version: link:../zero-copy
+      '@trimaran/zookeeper-discovery':
+        specifier: workspace:*
+        version: link:../zookeeper-discovery
 
   packages/storage:
     dependencies:
@@ -1231,6 +1285,9 @@ importers:
       '@trimaran/security':
         specifier: workspace:*
         version: link:../security
+      '@trimaran/storage':
+        specifier: workspace:*
+        version: link:../storage
       protobufjs:
         specifier: 'catalog:'
         version: 8.8.1
@@ -1303,6 +1360,27 @@ importers:
       '@koromix/koffi-linux-x64':
         specifier: 'catalog:'
         version: 3.3.6
+
+  packages/zookeeper-discovery:
+    dependencies:
+      '@trimaran/common':
+        specifier: workspace:*
+        version: link:../common
+      '@trimaran/config':
+        specifier: workspace:*
+        version: link:../config
+      '@trimaran/metadata':
+        specifier: workspace:*
+        version: link:../metadata
+      '@trimaran/raft':
+        specifier: workspace:*
+        version: link:../raft
+      '@trimaran/runtime':
+        specifier: workspace:*
+        version: link:../runtime
+      '@trimaran/transport':
+        specifier: workspace:*
+        version: link:../transport
 
   scripts:
     dependencies:
@@ -1411,6 +1489,9 @@ importers:
       '@trimaran/protocol':
         specifier: workspace:*
         version: link:../packages/protocol
+      '@trimaran/quorum-recovery':
+        specifier: workspace:*
+        version: link:../packages/quorum-recovery
       '@trimaran/raft':
         specifier: workspace:*
         version: link:../packages/raft

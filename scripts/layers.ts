@@ -9,6 +9,7 @@ export const layers: readonly (readonly string[])[] = [
   ['admin', 'config', 'dump'],
   ['console', 'kafka-import', 'listener', 'mirror', 'object-store'],
   ['transport', 'web'],
+  ['quorum-recovery', 'zookeeper-discovery'],
   ['server'],
   ['local-cluster'],
   ['chaos', 'kafka-scripts', 'testkit'],
@@ -45,11 +46,11 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'tiering',
   ],
   replication: ['common', 'journal', 'log', 'metadata', 'protocol', 'tiering'],
-  diagnostics: ['common', 'journal', 'metadata'],
+  diagnostics: ['common', 'journal', 'metadata', 'tiering'],
   storage: ['common', 'log', 'metadata', 'protocol', 'raft', 'runtime'],
   'zero-copy': ['common', 'log', 'runtime'],
   admin: ['client', 'common', 'diagnostics', 'journal', 'protocol'],
-  config: ['common', 'metadata', 'protocol', 'runtime', 'security', 'storage'],
+  config: ['common', 'log', 'metadata', 'protocol', 'runtime', 'security', 'storage'],
   dump: ['common', 'log', 'metadata', 'protocol', 'storage', 'terminal'],
   console: [
     'admin',
@@ -77,8 +78,21 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'replication',
     'runtime',
     'security',
+    'storage',
   ],
   web: ['common', 'console', 'diagnostics'],
+  'quorum-recovery': [
+    'common',
+    'config',
+    'log',
+    'metadata',
+    'protocol',
+    'raft',
+    'runtime',
+    'storage',
+    'transport',
+  ],
+  'zookeeper-discovery': ['common', 'config', 'metadata', 'raft', 'runtime', 'transport'],
   server: [
     'broker',
     'common',
@@ -92,13 +106,16 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'metadata',
     'object-store',
     'protocol',
+    'quorum-recovery',
     'raft',
     'registry',
     'runtime',
     'security',
     'storage',
+    'tiering',
     'transport',
     'zero-copy',
+    'zookeeper-discovery',
   ],
   'local-cluster': [
     'client',
@@ -124,6 +141,7 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'runtime',
     'server',
     'terminal',
+    'zookeeper-discovery',
   ],
   testkit: [
     'admin',
@@ -178,6 +196,7 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'mirror',
     'perf',
     'protocol',
+    'quorum-recovery',
     'registry',
     'runtime',
     'schema',
@@ -186,14 +205,18 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'storage',
     'terminal',
     'testkit',
+    'tiering',
   ],
 }
 
 /**
  * `web` runs in a browser, so it may import only types from the console's server side. `transport`
- * carries the messages of the cores, but runs none of their logic.
+ * carries the messages of the cores, but runs none of their logic. `cli` and `diagnostics` only
+ * read the reports of `tiering`.
  */
 export const onlyTypes: Readonly<Record<string, readonly string[]>> = {
+  cli: ['tiering'],
+  diagnostics: ['tiering'],
   transport: ['coordinator', 'replication'],
   web: ['console'],
 }

@@ -2,7 +2,7 @@
 import { type ESTree, parseSync, Visitor } from 'rolldown/utils'
 import type { TidyFile } from './tidy-prose.ts'
 
-const ownershipModule = 'packages/common/src/owned-bytes.ts'
+const ownershipModule = 'packages/common/src/bytes/owned-bytes.ts'
 
 const nameOf = (node: ESTree.Node): unknown =>
   node.type === 'Identifier' ? node.name : node.type === 'Literal' ? node.value : null

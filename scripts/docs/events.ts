@@ -38,7 +38,7 @@ export function eventRows(source: string, interfaceName: string): string[][] {
 
 export function eventRegions(): Regions {
   const source = ['local', 'replicated']
-    .map(name => readSource(`packages/common/src/${name}-events.ts`))
+    .map(name => readSource(`packages/common/src/events/${name}-events.ts`))
     .join('\n')
   const replicated = eventRows(source, 'ReplicatedFacts')
   const local = [...eventRows(source, 'LocalFacts'), ...eventRows(source, 'QuorumFacts')]

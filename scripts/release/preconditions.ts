@@ -12,7 +12,7 @@ export const versionPatterns: Readonly<Record<string, RegExp>> = {
   'deploy/secure/docker-compose.yml': /(?<=image: trimaran:)\S+/g,
   'docs/deploy/kubernetes.md': /(?<=[/ ]trimaran:|image\.tag=)\d\S*/g,
   'docs/start/install.md': /(?<=trimaran-)\d\S*(?=\.tgz)/g,
-  'packages/common/src/tool.ts': /(?<=productVersion = ')[^']+/,
+  'packages/common/src/process/tool.ts': /(?<=productVersion = ')[^']+/,
 }
 
 export function versionProblems(root: string): string[] {

@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { unlessBuilt } from '../package/stamp.ts'
 
-const source = 'packages/common/src/tool.ts'
+const source = 'packages/common/src/process/tool.ts'
 const inputs = [
   'package.json',
   'pnpm-lock.yaml',

@@ -16,7 +16,7 @@ test.each([
   'new Worker(url, { transferList })',
 ])('%s is rejected outside the ownership module', code => {
   expect(check(`// first line\n${code}`)).toEqual([expect.stringContaining('example.ts:2: ')])
-  expect(check(code, 'packages/common/src/owned-bytes.ts')).toEqual([])
+  expect(check(code, 'packages/common/src/bytes/owned-bytes.ts')).toEqual([])
 })
 
 test.each([

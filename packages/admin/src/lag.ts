@@ -6,7 +6,7 @@ import {
   type ClusterClient,
 } from '@trimaran/client'
 import { toPartitionName } from '@trimaran/client/partition-name'
-import { consumerLag, type Lag } from '@trimaran/common'
+import { consumerLag, type Lag } from '@trimaran/protocol/consumer-lag'
 import type { DescribedMember } from './group-members.ts'
 import { logOffsetsSkippingOffline } from './log-offsets.ts'
 import { comparePartitions } from './partitions.ts'

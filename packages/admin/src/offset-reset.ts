@@ -10,7 +10,7 @@ import {
   type ClusterClient,
 } from '@trimaran/client'
 import { toPartitionName } from '@trimaran/client/partition-name'
-import { parseTimestamp } from '@trimaran/common/time'
+import { parseTimestamp } from './parse-timestamp.ts'
 import { CliError } from '@trimaran/common/tool'
 import type { GroupType } from './group-members.ts'
 import { logOffsets } from './log-offsets.ts'

@@ -1,7 +1,7 @@
 import { diagnose } from '../src/diagnosis.ts'
 import { describeNode } from '../src/nodes.ts'
 import { ClusterClient } from '@trimaran/client'
-import { warningWithPartitions } from '@trimaran/common'
+import { warningWithPartitions } from '@trimaran/protocol/health-warnings/partition-warning'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { apis } from '@trimaran/protocol'
 import { clientOf, start } from '@trimaran/test-support/testkit/clusters'

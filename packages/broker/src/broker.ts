@@ -17,7 +17,7 @@ import {
   withLogger,
 } from '@trimaran/common'
 import type { ReportProgress } from '@trimaran/common'
-import type { ConfiguredCredentials } from '@trimaran/common/configured-credentials'
+import type { ConfiguredCredentials } from '@trimaran/protocol/sasl/configured-credentials'
 import type { ObjectStore } from '@trimaran/common/object-store'
 import { type GroupCoordinator, ShareGroups } from '@trimaran/coordinator'
 import type { LogDirectory, LogDirs } from '@trimaran/log'

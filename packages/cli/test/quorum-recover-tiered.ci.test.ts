@@ -1,7 +1,7 @@
 import { cpSync, readdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { isTieredTopic } from '@trimaran/metadata'
-import { readSurvivingMetadata } from '@trimaran/server/recovery/recover-quorum'
+import { readSurvivingMetadata } from '@trimaran/quorum-recovery/recover-quorum'
 import { readStore } from '@trimaran/storage/quorum-store/recovery-files'
 import { startCluster } from '@trimaran/testkit'
 import { expect, onTestFinished, test } from 'vitest'

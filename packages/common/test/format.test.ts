@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { formatBytes, formatNodes } from '../src/format.ts'
+import { formatBytes, formatNodes } from '../src/text/format.ts'
 
 test.each([
   [0, '0 B', '0 B', '0 B'],

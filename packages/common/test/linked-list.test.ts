@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { LinkedList } from '../src/linked-list.ts'
-import { Prng } from '../src/prng.ts'
+import { LinkedList } from '../src/collections/linked-list.ts'
+import { Prng } from '../src/ports/prng.ts'
 
 test.each([1, 2, 3])('a list keeps the same order as a Set (seed %i)', seed => {
   const random = new Prng(seed)

@@ -2,8 +2,8 @@ import fc from 'fast-check'
 import { RE2JS, RE2JSSyntaxException } from 're2js'
 import { expect, test } from 'vitest'
 import { namesMatching, Pattern, PatternError, patternProblem } from '../src/patterns/pattern.ts'
-import { Prng } from '../src/prng.ts'
-import { runToCompletion } from '../src/steps.ts'
+import { Prng } from '../src/ports/prng.ts'
+import { runToCompletion } from '../src/scheduling/steps.ts'
 
 const matches = (pattern: Pattern, text: string): boolean => runToCompletion(pattern.matches(text))
 

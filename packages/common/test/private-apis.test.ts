@@ -1,5 +1,5 @@
 import { expect, test, vi } from 'vitest'
-import { canUsePrivateApi, privateApis } from '../src/private-apis.ts'
+import { canUsePrivateApi, privateApis } from '../src/process/private-apis.ts'
 
 function enabledApis(versions, disabled?, emitWarning = message => expect.fail(message)) {
   const runtime = { versions, env: { TRIMARAN_DISABLE_PRIVATE_APIS: disabled }, emitWarning }

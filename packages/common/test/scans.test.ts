@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { bean, MetricsRegistry, scannedGauge } from '../src/metrics/index.ts'
-import { sortInSteps } from '../src/steps.ts'
+import { sortInSteps } from '../src/scheduling/steps.ts'
 
 test.each([0, 512, 513, 20_000])('sorting %i items is stable, in short steps', length => {
   const items = Array.from({ length }, (_, at) => at)

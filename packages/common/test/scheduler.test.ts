@@ -1,6 +1,6 @@
 import { beforeEach, expect, test } from 'vitest'
-import { AssertionError } from '../src/assert.ts'
-import { awaited, JobCancelled, schedulerOf } from '../src/scheduler.ts'
+import { AssertionError } from '../src/errors/assert.ts'
+import { awaited, JobCancelled, schedulerOf } from '../src/scheduling/scheduler.ts'
 import { SimClock } from '../src/testing/sim-clock.ts'
 
 let clock, scheduler, trace

@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises'
 import { expect, test } from 'vitest'
-import { Semaphore } from '../src/semaphore.ts'
+import { Semaphore } from '../src/scheduling/semaphore.ts'
 
 test('waiters start in order, within a limit that falls and rises', async () => {
   let limit = 2

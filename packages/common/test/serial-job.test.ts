@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { schedulerOf, schedulerUntil, withScheduler } from '../src/scheduler.ts'
-import { SerialJob } from '../src/serial-job.ts'
+import { schedulerOf, schedulerUntil, withScheduler } from '../src/scheduling/scheduler.ts'
+import { SerialJob } from '../src/scheduling/serial-job.ts'
 import { SimClock } from '../src/testing/sim-clock.ts'
 
 function open(sliceStepsMax: number) {

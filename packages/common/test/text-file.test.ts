@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { decodeTextFile } from '../src/text-file.ts'
+import { decodeTextFile } from '../src/text/text-file.ts'
 
 const text = 'log.dirs=/données\r\nnode.id=3\n'
 const utf16be = (value: string): Buffer => Buffer.from(value, 'utf16le').swap16()

@@ -1,5 +1,10 @@
 import { expect, test } from 'vitest'
-import { bucketExpiryMs, bucketsMax, TokenBucket, TokenBuckets } from '../src/token-bucket.ts'
+import {
+  bucketExpiryMs,
+  bucketsMax,
+  TokenBucket,
+  TokenBuckets,
+} from '../src/scheduling/token-bucket.ts'
 
 test('a debt is paid at the rate, and an idle bucket saves no more than its burst', () => {
   const bucket = new TokenBucket(1000, 200, 0)

@@ -1,4 +1,4 @@
-import { isStaticAccessControlConfig } from '@trimaran/common'
+import { isStaticAccessControlConfig } from '@trimaran/metadata/configs/static-access-control-configs'
 import { trimaranConfigs } from '@trimaran/metadata'
 
 /** Returns a warning for each of these dynamic broker configs that nodes read only at startup. */

@@ -1,4 +1,5 @@
-import { isStaticAccessControlConfig, must, type Steps, keyLengthMax } from '@trimaran/common'
+import { must, type Steps, keyLengthMax } from '@trimaran/common'
+import { isStaticAccessControlConfig } from '@trimaran/metadata/configs/static-access-control-configs'
 import {
   advertisedListenersKey,
   brokerConfigDef,

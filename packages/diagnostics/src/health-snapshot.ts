@@ -3,7 +3,7 @@
  * a node's memory, without interpreting it.
  */
 import type { NodeId } from '@trimaran/common'
-import type { TierStatus } from '@trimaran/common/tier-status'
+import type { TierStatus } from '@trimaran/tiering/tier-status'
 
 export interface HealthSnapshot {
   readonly nowMs: number

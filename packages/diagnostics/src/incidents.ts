@@ -3,7 +3,7 @@
  * effects, and a step is one event in that tree.
  */
 import type { ClusterEvent, EventId, NodeId, TopicPartitions } from '@trimaran/common'
-import { isShortStall } from '@trimaran/common'
+import { isShortStall } from '@trimaran/journal/stalls'
 import { isAboutPartition, toPartitionRanges } from '@trimaran/journal/partition-ranges'
 import { describeEvent, type Severity, type EventDescription } from './describe-event.ts'
 import { toEventHistory, type EventHistory, type HistoryEvent } from './event-history.ts'

@@ -2,7 +2,8 @@
  * Selects the event loop stalls of under a second. They are listed apart from the incidents, which
  * they would otherwise crowd out.
  */
-import { type EventOf, isShortStall, noticeableStallMs, stallEventWindowMs } from '@trimaran/common'
+import type { EventOf } from '@trimaran/common'
+import { isShortStall, noticeableStallMs, stallEventWindowMs } from '@trimaran/journal/stalls'
 import type { EventHistory } from './event-history.ts'
 import { type IncidentFilter, isAbout } from './incidents.ts'
 

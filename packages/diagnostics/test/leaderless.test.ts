@@ -7,7 +7,7 @@ import {
   type ReportedReplica,
   type LeaderlessPartition,
 } from '../src/leaderless.ts'
-import type { PartitionStatus } from '../../server/src/node/node-status.ts'
+import type { PartitionStatus } from '../../server/src/node/status/node-status.ts'
 
 const ends = (of: Readonly<Record<number, number>>): readonly ReportedReplica[] =>
   Object.entries(of).map(([id, logEndOffset]) => ({

@@ -2,7 +2,7 @@
  * Rules for merging repeats of a local event into one, so that a flapping link or an unstable group
  * cannot flood the journal.
  */
-import { isShortStall } from '@trimaran/common'
+import { isShortStall } from './stalls.ts'
 import type { About, ClusterEvent, Cost, EventKind, PartitionRange } from '@trimaran/common'
 
 export interface MergeRule {

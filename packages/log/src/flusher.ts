@@ -1,4 +1,5 @@
-import { ClusterError, GroupCommit } from '@trimaran/common'
+import { ClusterError } from '@trimaran/common'
+import { GroupCommit } from './group-commit.ts'
 import type { Offset } from '@trimaran/common'
 import type { LogConfig } from './config.ts'
 import { formatEpochs } from './directory/checkpoints.ts'

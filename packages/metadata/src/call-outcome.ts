@@ -1,4 +1,4 @@
-import { int, nullable, text, type MessageOf } from '@trimaran/common/message-fields'
+import { int, nullable, text, type MessageOf } from './message-fields.ts'
 
 /** The Kafka error code and message of one result. Code 0 means success. */
 export const outcome = { errorCode: int(1), errorMessage: nullable(text(2)) }

@@ -1,4 +1,4 @@
-import { bool, message, type MessageOf, nullable, text } from '@trimaran/common/message-fields'
+import { bool, message, type MessageOf, nullable, text } from './message-fields.ts'
 
 const fields = {
   principal: text(1),

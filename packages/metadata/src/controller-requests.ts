@@ -20,8 +20,8 @@ import {
   text,
   texts,
   enumField,
-} from '@trimaran/common/message-fields'
-import type { Fields, MessageOf } from '@trimaran/common/message-fields'
+} from './message-fields.ts'
+import type { Fields, MessageOf } from './message-fields.ts'
 import { errorCodes } from '@trimaran/protocol'
 import { type ChangeOrigin, asker } from './change-origin.ts'
 import { outcome } from './call-outcome.ts'

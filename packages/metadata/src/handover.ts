@@ -3,7 +3,7 @@
  * which replicas have the records that it acknowledged with acks=1, so it reports that first.
  */
 import type { BrokerId, LeaderEpoch, TopicId } from '@trimaran/common'
-import { int, ints, list, type MessageOf, text } from '@trimaran/common/message-fields'
+import { int, ints, list, type MessageOf, text } from './message-fields.ts'
 
 const leadership = {
   topicId: text<TopicId>(1),

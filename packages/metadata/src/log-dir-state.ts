@@ -1,5 +1,5 @@
 import type { BrokerId, TopicId } from '@trimaran/common'
-import { bool, int, ints, list, type MessageOf, text } from '@trimaran/common/message-fields'
+import { bool, int, ints, list, type MessageOf, text } from './message-fields.ts'
 import type { Image } from './image-types.ts'
 
 export const topicPartitions = { topicId: text<TopicId>(1), partitions: ints(2) }

@@ -1,6 +1,6 @@
 /** The controller call that changes mirrors. */
 import type { LeaderEpoch, TopicId } from '@trimaran/common'
-import { bool, enumField, int, ints, list, nullable, text } from '@trimaran/common/message-fields'
+import { bool, enumField, int, ints, list, nullable, text } from './message-fields.ts'
 import { outcome } from './call-outcome.ts'
 import { asker } from './change-origin.ts'
 import { mirrorStates } from './mirror.ts'

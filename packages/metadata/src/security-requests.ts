@@ -3,16 +3,7 @@
  * top-level error has no results and changed nothing. The broker authorizes the request before
  * forwarding it. The field `asker` is the client that requested the change.
  */
-import {
-  bool,
-  bytes,
-  int,
-  list,
-  message,
-  nullable,
-  text,
-  texts,
-} from '@trimaran/common/message-fields'
+import { bool, bytes, int, list, message, nullable, text, texts } from './message-fields.ts'
 import { errorCodes } from '@trimaran/protocol'
 import { asker } from './change-origin.ts'
 import { outcome } from './call-outcome.ts'

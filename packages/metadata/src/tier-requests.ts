@@ -16,8 +16,8 @@ import {
   text,
   texts,
   enumField,
-} from '@trimaran/common/message-fields'
-import type { FieldsOf } from '@trimaran/common/message-fields'
+} from './message-fields.ts'
+import type { FieldsOf } from './message-fields.ts'
 import { outcome } from './call-outcome.ts'
 import { type RemoteLog, type Tier, tierStates } from './tier-types.ts'
 

@@ -11,7 +11,7 @@ import type {
   VolumeSize,
   EmitEvent,
 } from '@trimaran/common'
-import type { ConfiguredCredentials } from '@trimaran/common/configured-credentials'
+import type { ConfiguredCredentials } from '@trimaran/protocol/sasl/configured-credentials'
 import type { ObjectStore } from '@trimaran/common/object-store'
 import type {
   FetchedRecords,

@@ -15,9 +15,9 @@ import { threadCountMax } from '@trimaran/config/thread-count'
 import { InProcessRequests } from './in-process-requests.lazy.ts'
 import { GrpcLinks } from '@trimaran/transport/grpc-links'
 import { knownBrokersOf, rejectsRemoteAnonymous } from './exposure/strangers.ts'
-import { InternalErrors } from './internal-errors.ts'
+import { InternalErrors } from './process/internal-errors.ts'
 import type { Journal } from './journal/journal.ts'
-import { metadataForLinks } from './node/stored-metadata.ts'
+import { metadataForLinks } from './node/security/stored-metadata.ts'
 import { KafkaListener } from '@trimaran/listener/kafka-listener'
 import { watchDynamicTlsConfig, openTlsListeners } from '@trimaran/listener/open-tls-listeners'
 import {
@@ -25,9 +25,9 @@ import {
   configTargetWithProviders,
 } from '@trimaran/listener/tls-config-providers'
 import type { ConnectionContext } from '@trimaran/protocol/connection'
-import { startRateUpdates, registerProcessGauges, startListenerMetrics } from './metrics.ts'
-import { configuredCredentials } from './node/configured-credentials.ts'
-import { offerInitialSecurity } from './node/initial-security.ts'
+import { startRateUpdates, registerProcessGauges, startListenerMetrics } from './metrics/metrics.ts'
+import { configuredCredentials } from './node/security/configured-credentials.ts'
+import { offerInitialSecurity } from './node/security/initial-security.ts'
 import { ClusterNode, type ClusterNodeOptions } from './node.ts'
 import type { Ballast } from '@trimaran/storage/ballast'
 import { openFileLimit, openSegmentFileLimit } from '@trimaran/runtime/open-file-limit'
@@ -37,17 +37,17 @@ import { openCopyGuard, type CopyGuardHandle } from './copy-detection/open-copy-
 import type { PeerLinks } from '@trimaran/transport/rpc/peer-links'
 import { ThreadPool } from '@trimaran/runtime/threads/thread-pool'
 import { monitorStalls, type StallMonitor } from './stalls/monitor-stalls.ts'
-import { createAcceptQueued } from './queued-connections.ts'
-import { WarningSources } from './warning-sources.ts'
-import { ZeroCopyFetch } from './zero-copy-fetch.ts'
+import { createAcceptQueued } from './host/queued-connections.ts'
+import { WarningSources } from './health/warning-sources.ts'
+import { ZeroCopyFetch } from './host/zero-copy-fetch.ts'
 import {
   openConfiguredObjectStore,
   openExposure,
   openLinks,
   openSasl,
   openStore,
-} from './open-host-parts.ts'
-import { SyncMarkerFile } from './sync-marker.ts'
+} from './host/open-host-parts.ts'
+import { SyncMarkerFile } from './directories/sync-marker.ts'
 
 /**
  * The open storage of a node. `close` makes everything durable; `abandon` leaves it as a killed

@@ -23,23 +23,28 @@ import { canUsePrivateApi } from '@trimaran/common/private-apis'
 import type { HostPort, LogEvent, Random } from '@trimaran/common'
 import { ensureConsoleKey } from './console/key-file.ts'
 import { LazyConsole, type ConsoleNode } from './console/lazy-console.ts'
-import { reportBlockedRecovery, waitForDirectories } from './directory-waits.ts'
-import type { FaultInjector } from './fault-injector.ts'
+import { reportBlockedRecovery, waitForDirectories } from './directories/directory-waits.ts'
+import type { FaultInjector } from './faults/fault-injector.ts'
 import { storedDiscoveryState, type StoredDiscoveryState } from '@trimaran/config/zookeeper'
-import type { DiscoveryPorts } from './zookeeper-discovery/ports.ts'
-import { StartupDiskSpace } from './startup-disk-space.ts'
+import type { DiscoveryPorts } from '@trimaran/zookeeper-discovery/ports'
+import { StartupDiskSpace } from './directories/startup-disk-space.ts'
 import type { ClusterNode } from './node.ts'
 import { checkDoorsBeforeStart, requireClosedDoors } from './exposure/decide.ts'
 import { collectSockets } from './exposure/sockets.ts'
 import { loadHttpAccess, writeLocalToken } from './http/http-access.ts'
 import { type HttpServer, serveHttp } from './http/http-server.ts'
-import { InternalErrors } from './internal-errors.ts'
+import { InternalErrors } from './process/internal-errors.ts'
 import { NodeHost } from './node-host.ts'
-import { openDiskStorage } from './node-storage.ts'
-import type { LifecycleProgress } from './lifecycle-progress.ts'
-import { stopSignal, trackCatchUp, trackProgress, waitUntilUnfenced } from './process-lifecycle.ts'
-import type { ProgressListener } from './process-lifecycle.ts'
-import { serveRestarts } from './restarts.ts'
+import { openDiskStorage } from './directories/node-storage.ts'
+import type { LifecycleProgress } from './process/lifecycle-progress.ts'
+import {
+  stopSignal,
+  trackCatchUp,
+  trackProgress,
+  waitUntilUnfenced,
+} from './process/process-lifecycle.ts'
+import type { ProgressListener } from './process/process-lifecycle.ts'
+import { serveRestarts } from './process/restarts.ts'
 import { systemClock } from '@trimaran/runtime/clock'
 import { exitImmediately } from '@trimaran/runtime/exit-immediately'
 import {
@@ -416,7 +421,7 @@ function afterStart(
   const { config, logEvent } = started
   const whenServing = (): Promise<void> => waitUntilUnfenced(node)
   const becomeVoter = async (): Promise<void> =>
-    (await import('./zookeeper-discovery/voters.ts')).becomeVoter(node, config.nodeId)
+    (await import('@trimaran/zookeeper-discovery/voters')).becomeVoter(node, config.nodeId)
   void trackCatchUp(node, progress)
   if (stored !== null) void becomeVoter()
   onStarted?.({ ...started, whenServing, becomeVoter })
@@ -432,12 +437,12 @@ async function initializeIdentity(
 ): Promise<{ readonly config: ServerConfig; readonly clusterId: string }> {
   const secondaryClusterId = checkPrimaryDirectory(initialConfig)
   if (initialConfig.bootstrapDoubt !== undefined)
-    await (await import('./bootstrap-proof.ts')).waitForBootstrapProof(initialConfig, ports)
+    await (await import('./process/bootstrap-proof.ts')).waitForBootstrapProof(initialConfig, ports)
   const discovered =
     stored === null || initialConfig.discovery === null
       ? null
       : await (
-          await import('./zookeeper-discovery/discovery.ts')
+          await import('@trimaran/zookeeper-discovery/discovery')
         ).discoverCluster(initialConfig, initialConfig.discovery, stored, ports)
   const config = withSavedCredentials(discovered?.config ?? initialConfig)
   const expectedClusterId = resolveExpectedClusterId(
@@ -546,7 +551,7 @@ function resolveExpectedClusterId(
 
 /** Loads fault injection, which only a node with `test.faults` has. */
 async function openFaults(logger: Logger, random: Random): Promise<FaultInjector> {
-  const faultInjection = await import('./fault-injector.ts')
+  const faultInjection = await import('./faults/fault-injector.ts')
   const { logEvent } = logger
   logEvent('warn', 'test.faults is set: any process on this machine can make this node lose data')
   const die = (): void => {

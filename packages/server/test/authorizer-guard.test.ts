@@ -1,7 +1,7 @@
 import { SimClock } from '@trimaran/common/testing/sim-clock'
 import { standardAuthorizer } from '@trimaran/metadata'
 import { expect, test } from 'vitest'
-import { AuthorizerGuard } from '../src/node/authorizer-guard.ts'
+import { AuthorizerGuard } from '../src/node/security/authorizer-guard.ts'
 
 /** Node 1 is starting. Broker 2 is live and broker 3 is fenced, and neither is connected yet. */
 function guardWith(properties = {}, aclCount = 1) {

@@ -9,7 +9,7 @@ import { scratchDirectory } from '@trimaran/test-support/scratch'
 import { anyPorts, killNodes, NodeProcess } from '@trimaran/test-support/server/node-process'
 import { loadConfig } from '../../config/src/server-config.ts'
 import { formatOrVerifyDirectory } from '../../config/src/data-directory.ts'
-import { probeOwnAddress, waitForBootstrapProof } from '../src/bootstrap-proof.ts'
+import { probeOwnAddress, waitForBootstrapProof } from '../src/process/bootstrap-proof.ts'
 
 const host = '127.0.0.1'
 const scratch = scratchDirectory()

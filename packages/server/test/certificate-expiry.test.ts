@@ -3,7 +3,7 @@ import { createSettingsLookup } from '@trimaran/security/settings'
 import { createCertificateAuthority, issueCertificate } from '@trimaran/security/test-certificates'
 import { loadTls } from '@trimaran/security/tls-options'
 import { expect, test } from 'vitest'
-import { CertificateExpiry } from '../src/certificate-expiry.ts'
+import { CertificateExpiry } from '../src/health/certificate-expiry.ts'
 
 const dayMs = 86_400_000
 const startMs = Math.floor(Date.now() / 1000) * 1000

@@ -1,6 +1,6 @@
 /** The nodes of a cluster exit at different times. The last ones must not shrink the ISRs. */
 import { expect, test, vi } from 'vitest'
-import { readSurvivingMetadata } from '../src/recovery/recover-quorum.ts'
+import { readSurvivingMetadata } from '@trimaran/quorum-recovery/recover-quorum'
 import { BadDisks } from './support/bad-disks.ts'
 
 async function startCluster() {

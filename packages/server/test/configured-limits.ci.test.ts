@@ -5,7 +5,7 @@ import { loadConfig } from '@trimaran/config/server-config'
 import { emptyImage, Settings } from '@trimaran/metadata'
 import { expect, test } from 'vitest'
 import { ResponseBudget } from '../../listener/src/response-budget.ts'
-import { QuorumMetadataLog } from '../src/node/metadata-log.ts'
+import { QuorumMetadataLog } from '../src/node/quorum/metadata-log.ts'
 import { Nodes } from './support/nodes.ts'
 
 const MiB = 1024 * 1024

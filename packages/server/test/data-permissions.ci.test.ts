@@ -4,8 +4,8 @@ import type { LogEvent } from '@trimaran/common'
 import { systemRandom } from '@trimaran/runtime/random'
 import { scratchDirectory } from '@trimaran/test-support/cli/fixtures'
 import { afterEach, describe, expect, test, vi } from 'vitest'
-import { closeToOtherUsers } from '../src/data-permissions.ts'
-import { openDiskStorage } from '../src/node-storage.ts'
+import { closeToOtherUsers } from '../src/directories/data-permissions.ts'
+import { openDiskStorage } from '../src/directories/node-storage.ts'
 
 afterEach(() => void vi.restoreAllMocks())
 const scratch = scratchDirectory()

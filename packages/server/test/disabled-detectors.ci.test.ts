@@ -15,7 +15,7 @@ import { healthEvents } from '../src/health/health-events.ts'
 import { healthMetrics } from '../src/health/health-metrics.ts'
 import { snapshotOfStatuses } from '../src/health/status-snapshot.ts'
 import { DiskEvents } from '../src/journal/disk-events.ts'
-import { DiskSpace } from '../src/node/disk-space.ts'
+import { DiskSpace } from '../src/node/disks/disk-space.ts'
 import { BadDisks } from './support/bad-disks.ts'
 
 afterEach(() => void vi.restoreAllMocks())

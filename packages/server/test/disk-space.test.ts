@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { MetricsRegistry } from '@trimaran/common/metrics'
 import { emitToLog } from '@trimaran/journal/testing'
 import { SimClock } from '@trimaran/common/testing/sim-clock'
-import { defaultReserveBytes, DiskSpace } from '../src/node/disk-space.ts'
+import { defaultReserveBytes, DiskSpace } from '../src/node/disks/disk-space.ts'
 
 const mebibyte = 1024 ** 2
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { Prng } from '@trimaran/common'
 import { MemoryObjectStore } from '@trimaran/common/testing/memory-object-store'
-import { FaultyObjectStore } from '../src/faulty-object-store.ts'
+import { FaultyObjectStore } from '../src/faults/faulty-object-store.ts'
 
 function faulty(fault) {
   const inner = new MemoryObjectStore()

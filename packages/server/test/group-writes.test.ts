@@ -2,7 +2,7 @@ import { setImmediate as nextIteration } from 'node:timers/promises'
 import { SimDisk } from '@trimaran/log/testing'
 import { WriteBehindDisk } from '@trimaran/storage/write-behind/write-behind-disk'
 import { expect, test } from 'vitest'
-import { RetryingDisk } from '../src/node/retrying-disk.ts'
+import { RetryingDisk } from '../src/node/disks/retrying-disk.ts'
 
 /** Writes a group of two appends, of which the one in directory b fails with this code. */
 async function failInGroup(code) {

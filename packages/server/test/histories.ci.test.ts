@@ -5,7 +5,7 @@ import { apis, encodeRequest } from '@trimaran/protocol'
 import { DurableLog } from '@trimaran/raft/testing'
 import { ClosableConnectionContext } from '../../listener/src/kafka-connection.ts'
 import { newHistoryId } from '@trimaran/storage/new-history-id'
-import { recoverQuorum, readSurvivingMetadata } from '../src/recovery/recover-quorum.ts'
+import { recoverQuorum, readSurvivingMetadata } from '@trimaran/quorum-recovery/recover-quorum'
 import { decodeEnvelope, encodeEnvelope } from '../../transport/src/rpc/envelope.ts'
 import { Nodes } from './support/nodes.ts'
 

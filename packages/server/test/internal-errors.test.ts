@@ -4,7 +4,7 @@ import { SimClock } from '@trimaran/common/testing/sim-clock'
 import { allowInternalErrors } from '@trimaran/test-support/internal-errors'
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
-import { InternalErrors } from '../src/internal-errors.ts'
+import { InternalErrors } from '../src/process/internal-errors.ts'
 import { Journal } from '../src/journal/journal.ts'
 
 function tracked() {

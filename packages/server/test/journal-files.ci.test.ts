@@ -6,7 +6,7 @@ import { expect, test } from 'vitest'
 import { JournalFiles } from '../src/journal/journal-files.ts'
 import { Journal } from '../src/journal/journal.ts'
 import { readJournal } from '../src/journal/read-files.ts'
-import { openDiskStorage } from '../src/node-storage.ts'
+import { openDiskStorage } from '../src/directories/node-storage.ts'
 import { about, allPages, begun, gone, moved, replicated } from './support/journals.ts'
 import { scratchDirectory } from '@trimaran/test-support/scratch'
 

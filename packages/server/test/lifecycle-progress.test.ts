@@ -1,6 +1,6 @@
 import { SimClock } from '@trimaran/common/testing/sim-clock'
 import { expect, test } from 'vitest'
-import { LifecycleProgress } from '../src/lifecycle-progress.ts'
+import { LifecycleProgress } from '../src/process/lifecycle-progress.ts'
 
 function begin(phase, clock = new SimClock()) {
   const published = []

@@ -9,9 +9,9 @@ import { openLinkAuthenticator } from '@trimaran/transport/link-security/open-au
 import { systemRandom } from '@trimaran/runtime/random'
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest'
 import { requireClosedDoors } from '../src/exposure/decide.ts'
-import { discoverCluster } from '../src/zookeeper-discovery/discovery.ts'
-import { Ensemble } from '../src/zookeeper-discovery/ensemble.ts'
-import { findCluster } from '../src/zookeeper-discovery/first-start.ts'
+import { discoverCluster } from '@trimaran/zookeeper-discovery/discovery'
+import { Ensemble } from '@trimaran/zookeeper-discovery/ensemble'
+import { findCluster } from '@trimaran/zookeeper-discovery/first-start'
 
 afterEach(closePeers)
 

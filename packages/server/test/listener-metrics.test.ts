@@ -4,7 +4,7 @@ import { readPrometheusText } from '@trimaran/common/testing/prometheus-text'
 import { SimClock } from '@trimaran/common/testing/sim-clock'
 import { framed, listening } from '@trimaran/test-support/listener/listening'
 import { expect, onTestFinished, test } from 'vitest'
-import { startListenerMetrics } from '../src/metrics.ts'
+import { startListenerMetrics } from '../src/metrics/metrics.ts'
 
 test('metrics show the bytes that clients make a node hold, and how long requests wait', async () => {
   const clock = new SimClock()

@@ -2,7 +2,7 @@ import { performance } from 'node:perf_hooks'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { MetricsRegistry } from '@trimaran/common/metrics'
 import { readPrometheusText } from '@trimaran/common/testing/prometheus-text'
-import { processMetricsText, startListenerMetrics } from '../src/metrics.ts'
+import { processMetricsText, startListenerMetrics } from '../src/metrics/metrics.ts'
 
 const sampleCount = () =>
   Number(/eventloop_delay_seconds_count (\d+)/.exec(processMetricsText())[1])

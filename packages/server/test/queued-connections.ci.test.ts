@@ -3,7 +3,7 @@ import { connect } from 'node:net'
 import { setImmediate } from 'node:timers/promises'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { TcpPorts } from '../../listener/src/tcp-ports.ts'
-import { createAcceptQueued } from '../src/queued-connections.ts'
+import { createAcceptQueued } from '../src/host/queued-connections.ts'
 
 const iterationMs = 20
 const connectionCount = 200

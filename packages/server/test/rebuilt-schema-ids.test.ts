@@ -9,7 +9,7 @@ import { errorCodes } from '@trimaran/protocol'
 import { TestCluster, uuid } from '@trimaran/test-support/controller/harness'
 import { expect, test } from 'vitest'
 import { forwardSchemaIds } from '../../broker/src/admin/schemas-topic.ts'
-import { recoverQuorum, withStoredPartitions } from '../src/recovery/recover-quorum.ts'
+import { recoverQuorum, withStoredPartitions } from '@trimaran/quorum-recovery/recover-quorum'
 
 test('rebuilt metadata assigns schema IDs beyond the margin while a node is down (E1)', async () => {
   const stored = [{ topicName: '_schemas', topicId: uuid(3), partition: 0, leaderEpoch: 0 }]

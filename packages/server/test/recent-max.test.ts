@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { RecentMax } from '../src/recent-max.ts'
+import { RecentMax } from '../src/metrics/recent-max.ts'
 
 test('a value counts for the whole window, and then the next largest does', () => {
   const recent = new RecentMax(60)

@@ -1,8 +1,12 @@
 import { emptyImage, standardAuthorizer } from '@trimaran/metadata'
 import { expect, test } from 'vitest'
 import { loadConfig } from '../../config/src/server-config.ts'
-import { offerInitialSecurity } from '../src/node/initial-security.ts'
-import { lockdownWarnings, mayBeSecured, withLockdown } from '../src/recovery/recovery-lockdown.ts'
+import { offerInitialSecurity } from '../src/node/security/initial-security.ts'
+import {
+  lockdownWarnings,
+  mayBeSecured,
+  withLockdown,
+} from '@trimaran/quorum-recovery/recovery-lockdown'
 
 const mapOf = properties => new Map(Object.entries(properties))
 const open = { listeners: 'PLAINTEXT://:9092' }

@@ -2,7 +2,7 @@ import { copyFileSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'
 import { allocatePorts } from '@trimaran/test-support/ports'
 import { loadConfig } from '../../config/src/server-config.ts'
-import { executeRecovery, planRecovery } from '../src/recovery/recovery-plan.ts'
+import { executeRecovery, planRecovery } from '@trimaran/quorum-recovery/recovery-plan'
 import { forwarder, waitOptions, problemsOf, Site } from '@trimaran/test-support/server/sites'
 
 const firstPort = await allocatePorts()

@@ -3,9 +3,9 @@ import { runToCompletion } from '@trimaran/common'
 import { SimClock } from '@trimaran/common/testing/sim-clock'
 import { MetricsRegistry } from '@trimaran/common/metrics'
 import { decodeSnapshot, encodeRecords, MetadataLoader, Settings } from '@trimaran/metadata'
-import { DiskSpace } from '../src/node/disk-space.ts'
-import { QuorumMetadataLog, snapshotSliceRecords } from '../src/node/metadata-log.ts'
-import { ReplicatedEvents } from '../src/node/replicated-events.ts'
+import { DiskSpace } from '../src/node/disks/disk-space.ts'
+import { QuorumMetadataLog, snapshotSliceRecords } from '../src/node/quorum/metadata-log.ts'
+import { ReplicatedEvents } from '../src/node/quorum/replicated-events.ts'
 import { SlowDiskDetector } from '../../storage/src/write-behind/slow-disk-detector.ts'
 
 /** A metadata log whose every commit is due for a snapshot. */

@@ -18,7 +18,7 @@ import { systemRandom } from '@trimaran/runtime/random'
 import { KafkaClient } from '@trimaran/test-support/server/kafka-client'
 import { Client, framed, text } from '@trimaran/test-support/listener/listening'
 import { NodeHost } from '../src/node-host.ts'
-import { MemoryStorage } from '../src/node-storage.ts'
+import { MemoryStorage } from '../src/directories/node-storage.ts'
 
 const users =
   'org.apache.kafka.common.security.plain.PlainLoginModule required username="a" password="x" user_a="x" user_b="y";'

@@ -3,7 +3,7 @@ import { SimClock } from '@trimaran/common/testing/sim-clock'
 import { expect, test } from 'vitest'
 import { collectReplicaProblems } from '../src/health/replica-problems.ts'
 import { withdrawalWarnings } from '../src/http/withdrawal-warnings.ts'
-import { LogDirMonitor } from '../src/node/log-dir-monitor.ts'
+import { LogDirMonitor } from '../src/node/disks/log-dir-monitor.ts'
 
 test('probes of a withdrawn node share one job, which reads the warnings in its last step', async () => {
   const clock = new SimClock()

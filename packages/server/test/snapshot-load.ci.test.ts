@@ -12,7 +12,7 @@ import { findAllReplicas } from '../../replication/src/replica-changes.ts'
 import { loadConfig } from '../../config/src/server-config.ts'
 import { ClusterIndex } from '../../controller/src/cluster-index.ts'
 import { ClosableConnectionContext } from '../../listener/src/kafka-connection.ts'
-import { metadataForLinks } from '../src/node/stored-metadata.ts'
+import { metadataForLinks } from '../src/node/security/stored-metadata.ts'
 import { Nodes } from './support/nodes.ts'
 
 const voters = [1, 2, 3]

@@ -5,7 +5,7 @@ import { expect, test } from 'vitest'
 import { TestClient, TestConnection } from '@trimaran/test-support/broker/client'
 import { loadConfig } from '../../config/src/server-config.ts'
 import { decodeEnvelope, encodeEnvelope } from '../../transport/src/rpc/envelope.ts'
-import { offerInitialSecurity } from '../src/node/initial-security.ts'
+import { offerInitialSecurity } from '../src/node/security/initial-security.ts'
 import { Nodes } from './support/nodes.ts'
 
 const { NONE, INVALID_REQUEST, POLICY_VIOLATION, UNSUPPORTED_VERSION } = errorCodes

@@ -2,7 +2,7 @@ import { mkdtempSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { scratchDirectory } from '@trimaran/test-support/cli/fixtures'
 import { expect, test } from 'vitest'
-import { SyncMarkerFile } from '../src/sync-marker.ts'
+import { SyncMarkerFile } from '../src/directories/sync-marker.ts'
 
 const scratch = scratchDirectory()
 const open = (directory: string, isCopied = false) =>

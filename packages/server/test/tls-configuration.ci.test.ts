@@ -16,7 +16,7 @@ import { useProviderPath } from '@trimaran/test-support/provider-path'
 import { KafkaClient } from '@trimaran/test-support/server/kafka-client'
 import { expect, onTestFinished, test } from 'vitest'
 import { NodeHost } from '../src/node-host.ts'
-import { openDiskStorage } from '../src/node-storage.ts'
+import { openDiskStorage } from '../src/directories/node-storage.ts'
 
 const authority = createCertificateAuthority()
 const { directory, place, storeOf, shownAt } = keyStoreFiles(authority)

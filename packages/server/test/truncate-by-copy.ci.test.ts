@@ -4,7 +4,7 @@ import { SimClock } from '@trimaran/common/testing/sim-clock'
 import { crashModes, SimDisk } from '@trimaran/log/testing'
 import { Settings } from '@trimaran/metadata'
 import { expect, test } from 'vitest'
-import { createDiskStack } from '../src/node/disk-stack.ts'
+import { createDiskStack } from '../src/node/disks/disk-stack.ts'
 
 const MiB = 1024 * 1024
 const directory = 'logs/orders-0'

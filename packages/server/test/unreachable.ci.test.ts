@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test } from 'vitest'
 import { serveHttp } from '../src/http/http-server.ts'
-import { unreachableLines } from '../src/warning-lines.ts'
+import { unreachableLines } from '../src/health/warning-lines.ts'
 
 const unreachable = [{ nodeId: 3, address: 'c:9093', reason: 'connection refused', forMs: 6000 }]
 const text = 'node 3 at c:9093 is unreachable: connection refused'

@@ -9,7 +9,7 @@ import {
   type Field,
   type Fields,
   type MessageOf,
-} from '@trimaran/common/message-fields'
+} from '@trimaran/metadata/message-fields'
 import { errorCodes } from '@trimaran/protocol'
 import { calls, decodeEnvelope, encodeEnvelope, envelopeMessages } from '../src/rpc/envelope.ts'
 import type { Envelope, PeerRequestKind } from '../src/rpc/envelope.ts'

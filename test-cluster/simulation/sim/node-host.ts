@@ -7,7 +7,7 @@ import { type FetchReservation, ResponseBudget } from '@trimaran/listener/respon
 import { Journal } from '@trimaran/server/journal/journal'
 import { ClusterNode, type ClusterNodeOptions } from '@trimaran/server/node'
 import { newHistoryId } from '@trimaran/storage/new-history-id'
-import { recoverQuorum, readSurvivingMetadata } from '@trimaran/server/recovery/recover-quorum'
+import { recoverQuorum, readSurvivingMetadata } from '@trimaran/quorum-recovery/recover-quorum'
 import { toQuorumWrites } from '../checkers/quorum.ts'
 import { noFault } from './device.ts'
 import { type NodeDisks, replicaNameOf } from './disk.ts'

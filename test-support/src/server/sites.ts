@@ -8,7 +8,7 @@ import { join } from 'node:path'
 import { onTestFinished, vi } from 'vitest'
 import { loadConfig } from '../../../packages/config/src/server-config.ts'
 import { NodeHost } from '../../../packages/server/src/node-host.ts'
-import { openDiskStorage } from '../../../packages/server/src/node-storage.ts'
+import { openDiskStorage } from '../../../packages/server/src/directories/node-storage.ts'
 import { systemClock } from '../../../packages/runtime/src/clock.ts'
 import { systemRandom } from '../../../packages/runtime/src/random.ts'
 

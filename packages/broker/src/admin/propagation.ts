@@ -1,11 +1,5 @@
-import {
-  type BrokerId,
-  type Clock,
-  ClusterError,
-  type Offset,
-  GroupCommit,
-  waitAtMost,
-} from '@trimaran/common'
+import { type BrokerId, type Clock, ClusterError, type Offset, waitAtMost } from '@trimaran/common'
+import { GroupCommit } from '@trimaran/log/group-commit'
 import type { Image, MetadataChannel } from '@trimaran/metadata'
 import type { ControllerChannel } from '@trimaran/replication'
 import { forward } from './forward.ts'

@@ -4,7 +4,7 @@
  *
  * It is never denied, but omits what the caller may not see (`access/visible-events.ts`).
  */
-import { isShortStall } from '@trimaran/common'
+import { isShortStall } from '@trimaran/journal/stalls'
 import { serializeEvent, journalStreams } from '@trimaran/journal/file-format'
 import { errorCodes, privateApis, type ResponseOf, trimaranSoftwareName } from '@trimaran/protocol'
 import { utf8 } from '@trimaran/protocol/sasl/encodings'

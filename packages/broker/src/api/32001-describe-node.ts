@@ -6,13 +6,9 @@
  * require DESCRIBE on the cluster. A topic requires DESCRIBE on it, and its min.insync.replicas
  * requires DESCRIBE_CONFIGS.
  */
-import {
-  redactOverrideWarnings,
-  redactWarningPartitions,
-  scanInSteps,
-  sortInSteps,
-  type Steps,
-} from '@trimaran/common'
+import { scanInSteps, sortInSteps, type Steps } from '@trimaran/common'
+import { redactOverrideWarnings } from '@trimaran/protocol/health-warnings/override-warning'
+import { redactWarningPartitions } from '@trimaran/protocol/health-warnings/partition-warning'
 import type { TopicImage, Image } from '@trimaran/metadata'
 import { errorCodes, privateApis, type RequestOf, type ResponseOf } from '@trimaran/protocol'
 import type { HostedPartition } from '@trimaran/replication'

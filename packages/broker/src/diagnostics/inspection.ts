@@ -1,4 +1,4 @@
-import type { TierStatus } from '@trimaran/common/tier-status'
+import type { TierStatus } from '@trimaran/tiering/tier-status'
 import type { TopicId, Steps } from '@trimaran/common'
 import type { ElectionBlocker } from '@trimaran/metadata'
 import type { privateApis, ResponseOf } from '@trimaran/protocol'

@@ -1,5 +1,6 @@
 /** Prometheus metrics for the offsets, lag and members of consumer groups. */
-import { consumerLag, type TopicId, type Steps, scanInSteps } from '@trimaran/common'
+import { type TopicId, type Steps, scanInSteps } from '@trimaran/common'
+import { consumerLag } from '@trimaran/protocol/consumer-lag'
 import { headerText, labelText, SeriesLimit, type WriteText } from '@trimaran/common/metrics'
 import type { GroupOffsets, CommittedOffset } from '@trimaran/coordinator'
 

@@ -1,4 +1,4 @@
-import type { TierStatus } from '@trimaran/common/tier-status'
+import type { TierStatus } from '@trimaran/tiering/tier-status'
 
 interface Permissions {
   readonly isVisible: (topic: string) => boolean

@@ -140,7 +140,7 @@ async function filtersToRemove(options: RemoveOptions): Promise<readonly AclFilt
   if (options.recoveryLockdown !== true) return filters
   if (filters.some(filter => Object.keys(filter).length > 0))
     throw new UsageError('--recovery-lockdown cannot be combined with other filters.')
-  return (await import('@trimaran/server/recovery/recovery-lockdown')).lockdownAcls
+  return (await import('@trimaran/quorum-recovery/recovery-lockdown')).lockdownAcls
 }
 
 /**

@@ -9,7 +9,7 @@ import { type LocalClusterState, nodeDirectory } from '@trimaran/local-cluster/p
 import { CliError, formatCount } from '@trimaran/common/tool'
 import { emptyImage } from '@trimaran/metadata'
 import { readStore } from '@trimaran/storage/quorum-store/recovery-files'
-import { readSurvivingMetadata } from '@trimaran/server/recovery/recover-quorum'
+import { readSurvivingMetadata } from '@trimaran/quorum-recovery/recover-quorum'
 import { printWarning } from '@trimaran/terminal/output'
 import { removePath } from '@trimaran/runtime/platform/busy-files'
 import { removedNodeDirectories } from '../strays/stray-directories.ts'

@@ -1,6 +1,6 @@
 /** The parts of `trimaran groups describe` that only a streams group has: processes and tasks. */
 import type { ClusterClient } from '@trimaran/client'
-import { totalLag } from '@trimaran/common'
+import { totalLag } from '@trimaran/protocol/consumer-lag'
 import { table } from '@trimaran/terminal/output'
 import type { DescribedMember } from '@trimaran/admin/group-members'
 import type { DescribedGroup } from '@trimaran/admin/groups'

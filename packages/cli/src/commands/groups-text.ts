@@ -1,6 +1,6 @@
 /** Formats the cells of the tables of `trimaran groups`. */
 import type { DescribedMember } from '@trimaran/admin/group-members'
-import type { Lag } from '@trimaran/common'
+import type { Lag } from '@trimaran/protocol/consumer-lag'
 
 /**
  * Formats lag as `120`, as `≤50` if the group has no committed offset, or as `?` if a partition has

@@ -19,16 +19,16 @@ import {
   planRecovery,
   requireAllLogDirs,
   type RecoveryPlan,
-} from '@trimaran/server/recovery/recovery-plan'
+} from '@trimaran/quorum-recovery/recovery-plan'
 import {
   isLockedDown,
   liftLockdownCommand,
   lockdownAcls,
-} from '@trimaran/server/recovery/recovery-lockdown'
+} from '@trimaran/quorum-recovery/recovery-lockdown'
 import { type MirrorState, Settings, stateAfterRecovery } from '@trimaran/metadata'
-import { requestRecovery } from '@trimaran/server/recovery/recovery-request'
+import { requestRecovery } from '@trimaran/quorum-recovery/recovery-request'
 import { readConfigFile } from '@trimaran/server/run-node'
-import { missingLogDirText } from '@trimaran/server/stored-log-dirs'
+import { missingLogDirText } from '@trimaran/config/stored-log-dirs'
 import { requireConfirmation } from '@trimaran/terminal/confirm'
 import { requireLocalNodes, resolveClientSecurity } from '../find-cluster.ts'
 import { bold, printJson, printLine } from '@trimaran/terminal/output'

@@ -3,7 +3,7 @@
  * cluster's prefix in the tiered storage bucket, named after its tier ID.
  */
 import { formatBytes } from '@trimaran/common/format'
-import type { RestoredTopic, RestoreReport } from '@trimaran/common/restore-report'
+import type { RestoredTopic, RestoreReport } from '@trimaran/tiering/restore/report'
 import { formatCount } from '@trimaran/common/tool'
 import { printLine, printWarning, table } from '@trimaran/terminal/output'
 

@@ -14,7 +14,7 @@ import {
   outcomeText,
 } from '@trimaran/client'
 import { formatBytes } from '@trimaran/common/format'
-import type { RestoreProgress, RestoreReport } from '@trimaran/common/restore-report'
+import type { RestoreProgress, RestoreReport } from '@trimaran/tiering/restore/report'
 import { CliError, formatCount } from '@trimaran/common/tool'
 import { errorCodes, privateApis, type RequestOf } from '@trimaran/protocol'
 import { requireConfirmation } from '@trimaran/terminal/confirm'

@@ -1,6 +1,6 @@
 /** Determines the start offsets of `consume` without a group. */
 import { earliest, latest, listOffsets, type ClusterClient } from '@trimaran/client'
-import { parseTimestamp } from '@trimaran/common/time'
+import { parseTimestamp } from '@trimaran/admin/parse-timestamp'
 import { UsageError } from '@trimaran/common/tool'
 
 export interface StartOptions {

@@ -20,7 +20,7 @@ import {
 } from '@trimaran/log/formats'
 import { withReadErrors } from '@trimaran/dump/read-only-file'
 import { rejectHungDirectory } from '@trimaran/config/log-dirs'
-import { recordedSecondaryPaths } from '@trimaran/server/stored-log-dirs'
+import { recordedSecondaryPaths } from '@trimaran/config/stored-log-dirs'
 import { printWarning } from '@trimaran/terminal/output'
 import { renamePathSync } from '@trimaran/runtime/platform/busy-files'
 import { quoteArgument } from '@trimaran/runtime/platform/quote-argument'

@@ -1,4 +1,4 @@
-import { scanInSteps, type Steps } from '../steps.ts'
+import { scanInSteps, type Steps } from '../scheduling/steps.ts'
 import { collectText, headerText, withBraces, type WriteText } from './prometheus-text.ts'
 import { SeriesLimit } from './series-limit.ts'
 

@@ -1,5 +1,5 @@
 /** Formats metric families in the Prometheus text exposition format. */
-import { runToCompletion, scanInSteps, type Steps } from '../steps.ts'
+import { runToCompletion, scanInSteps, type Steps } from '../scheduling/steps.ts'
 import type { Family, MetricKind, MetricLabels, Series } from './families.ts'
 import type { Histogram } from './histogram.ts'
 import { aliasNames, prometheusName } from './published-names.ts'

@@ -10,7 +10,7 @@ import { Counter, readMetricValue } from './families.ts'
 import type { Family, MetricKind, MetricLabels, MetricName, Series } from './families.ts'
 import { collectText, labelText, writeFamilies } from './prometheus-text.ts'
 import { Meter, DecayingHistogram } from './rates.ts'
-import { runToCompletion, type Steps, scanInSteps } from '../steps.ts'
+import { runToCompletion, type Steps, scanInSteps } from '../scheduling/steps.ts'
 import { itemSeriesMax } from './series-limit.ts'
 
 /** Limits cardinality, because label values may come from clients. */

@@ -1,5 +1,5 @@
 /** Gauges whose values come from a scan, such as a pass over all partitions. */
-import { runToCompletion, type Steps } from '../steps.ts'
+import { runToCompletion, type Steps } from '../scheduling/steps.ts'
 import { type Counter, readMetricValue, type Series } from './families.ts'
 
 export type Scan<Result> = () => Steps<Result>

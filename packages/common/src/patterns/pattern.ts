@@ -4,7 +4,7 @@
  * follows all paths at once (Thompson's construction), so a character costs at most one step per
  * state, and matching can pause between characters.
  */
-import { StepCounter, type Steps } from '../steps.ts'
+import { StepCounter, type Steps } from '../scheduling/steps.ts'
 import { type Dialect, type Expression, parsePattern, PatternError } from './syntax.ts'
 
 export { PatternError }

@@ -1,4 +1,4 @@
-import type { Job, OffloadedResult, JobPayload, Threads } from '../threads.ts'
+import type { Job, OffloadedResult, JobPayload, Threads } from '../ports/threads.ts'
 
 declare function structuredClone<T>(value: T): T
 

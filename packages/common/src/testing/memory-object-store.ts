@@ -1,4 +1,4 @@
-import type { ListOptions, ObjectPage, ObjectStore, StoredObject } from '../object-store.ts'
+import type { ListOptions, ObjectPage, ObjectStore, StoredObject } from '../ports/object-store.ts'
 
 /** Like an S3 ETag, the version depends only on the content. The hash is FNV-1a. */
 function versionOf(bytes: Uint8Array): string {

@@ -1,4 +1,4 @@
-import type { Clock, Disk } from '../ports.ts'
+import type { Clock, Disk } from '../ports/ports.ts'
 
 /** The environment of a microbenchmark. The runner provides the real clock and disk. */
 export interface BenchmarkEnvironment {

@@ -1,6 +1,6 @@
-import { Heap, type HeapItem } from '../heap.ts'
-import type { Clock } from '../ports.ts'
-import { discardScheduler } from '../scheduler.ts'
+import { Heap, type HeapItem } from '../collections/heap.ts'
+import type { Clock } from '../ports/ports.ts'
+import { discardScheduler } from '../scheduling/scheduler.ts'
 
 interface ScheduledTimer extends HeapItem {
   readonly deadlineMs: number

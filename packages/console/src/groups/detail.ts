@@ -15,7 +15,7 @@ import {
 } from '@trimaran/admin/streams-groups'
 import type { AssignedPartition } from '@trimaran/client'
 import { toPartitionName } from '@trimaran/client/partition-name'
-import { consumerLag, totalLag } from '@trimaran/common'
+import { consumerLag, totalLag } from '@trimaran/protocol/consumer-lag'
 import { formatNodeList as nodesText } from '@trimaran/diagnostics/format'
 import { aclOperations } from '@trimaran/protocol'
 import { paginate } from '../input.ts'

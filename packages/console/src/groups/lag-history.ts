@@ -3,7 +3,7 @@
  * the topics that the requesting user may see, and get the sum over those topics.
  */
 import type { GroupPartition, GroupWithOffsets } from '@trimaran/admin/group-snapshot'
-import { consumerLag, totalLag } from '@trimaran/common'
+import { consumerLag, totalLag } from '@trimaran/protocol/consumer-lag'
 
 interface Point {
   readonly atMs: number

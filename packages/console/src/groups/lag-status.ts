@@ -1,7 +1,7 @@
 /** Classifies a consumer group's lag, for example as stalled, increasing or catching up. */
 import type { GroupWithOffsets } from '@trimaran/admin/group-snapshot'
 import { isConsumerGroup } from '@trimaran/admin/group-members'
-import type { Lag } from '@trimaran/common'
+import type { Lag } from '@trimaran/protocol/consumer-lag'
 import type { Trend } from './lag-history.ts'
 import type { TimeLag } from './time-lag.ts'
 

@@ -2,7 +2,7 @@
 import { nodeTimeoutMs } from '@trimaran/admin/query-all-nodes'
 import type { GroupPartition, GroupWithOffsets } from '@trimaran/admin/group-snapshot'
 import type { ClusterClient } from '@trimaran/client'
-import { consumerLag, type Lag, totalLag } from '@trimaran/common'
+import { consumerLag, type Lag, totalLag } from '@trimaran/protocol/consumer-lag'
 import type { Page } from '../input.ts'
 import type { RequestContext } from '../route.ts'
 import { computeLagStatus, urgencyRankOf, type LagStatus, type PartitionLag } from './lag-status.ts'

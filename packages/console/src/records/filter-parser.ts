@@ -7,8 +7,8 @@
  *   one     = "not" one | "(" filter ")" | path operator literal | path "exists" | string
  *   path    = root { "." name | "[" (number | string | "*") "]" }
  */
-import { parseTimestamp } from '@trimaran/common/time'
-import { isNumeral } from '@trimaran/common/raw-numbers'
+import { parseTimestamp } from '@trimaran/admin/parse-timestamp'
+import { isNumeral } from '@trimaran/schema/raw-numbers'
 
 /** A field name, an array index, or null for every element. */
 export type Step = string | number | null

@@ -1,5 +1,5 @@
 /** Describes events about nodes, their disks and the quorum. */
-import { isShortStall } from '@trimaran/common'
+import { isShortStall } from '@trimaran/journal/stalls'
 import { affectedNodeOf, type HistoryEvent } from '../node-outages.ts'
 import { diskName, diskOf } from '../disk-names.ts'
 import {

@@ -3,7 +3,7 @@
  * `adopting` while it rebuilds its tiered storage metadata from the bucket after a quorum recovery.
  */
 import type { NodeId } from '@trimaran/common'
-import type { TierFailure, TierStatus } from '@trimaran/common/tier-status'
+import type { TierFailure, TierStatus } from '@trimaran/tiering/tier-status'
 import { activeConditions, type ClusterState } from '../cluster-state.ts'
 import { isTierConflict, tierOperationText, tierReasonText } from '../descriptions/tier.ts'
 import type { Remedies, Remedy } from '../remedies.ts'

@@ -1,4 +1,4 @@
-import { parseTimestamp } from '@trimaran/common/time'
+import { parseTimestamp } from '@trimaran/admin/parse-timestamp'
 import { UsageError } from '@trimaran/common/tool'
 
 /** Parses `2026-01-31T10:00:00.000`, in UTC unless a zone follows. */

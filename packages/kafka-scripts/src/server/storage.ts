@@ -11,7 +11,7 @@ import {
 } from '@trimaran/config/data-directory'
 import { actAsOwner } from '@trimaran/config/directory-owner'
 import { rejectHungDirectory, resolveLogDirs } from '@trimaran/config/log-dirs'
-import { findSecondaryLogDirs, missingLogDirText } from '@trimaran/server/stored-log-dirs'
+import { findSecondaryLogDirs, missingLogDirText } from '@trimaran/config/stored-log-dirs'
 import { saveCredentials, parseCredential } from '@trimaran/config/initial-users'
 import { parseProperties } from '@trimaran/config/properties-file'
 import { StaticConfigResolver } from '@trimaran/config/provider-references'

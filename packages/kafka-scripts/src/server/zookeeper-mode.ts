@@ -44,7 +44,7 @@ export async function usesZookeeperDiscovery(
   if (address === null) return false
   // Brokers on other machines may be waiting for the same ZooKeeper.
   if (!isLoopbackEnsemble(address)) return true
-  const { Ensemble } = await import('@trimaran/server/zookeeper-discovery/ensemble')
+  const { Ensemble } = await import('@trimaran/zookeeper-discovery/ensemble')
   return new Ensemble(address).isReachable()
 }
 

@@ -7,7 +7,6 @@ import {
   type Offset,
   type Random,
   type ServingDisk,
-  GroupCommit,
   schedulerOf,
   Semaphore,
   type Steps,
@@ -15,6 +14,7 @@ import {
   type TopicId,
   unlimitedCapacity,
 } from '@trimaran/common'
+import { GroupCommit } from '../group-commit.ts'
 import type { ReportProgress } from '@trimaran/common'
 import type { CompactionHold, LogConfig } from '../config.ts'
 import { FilePool } from '../segment/file-pool.ts'

@@ -1,4 +1,5 @@
-import { WeakPairCache, type BrokerId, isStaticAccessControlConfig } from '@trimaran/common'
+import { WeakPairCache, type BrokerId } from '@trimaran/common'
+import { isStaticAccessControlConfig } from './static-access-control-configs.ts'
 import { configKey, noConfigs } from '../image.ts'
 import type { Image } from '../image-types.ts'
 import { defaultMinIsr, reportedMinIsr, unconfiguredMinIsr } from '../min-isr.ts'

@@ -47,7 +47,7 @@ const quorum = struct({
   followers: array(struct({ nodeId: int32, logEndOffset: int64, fetchedAgoMs: int64 })),
 })
 
-/** The state of one log directory. See `LogDirStatus` in `server/src/node/log-dir-monitor.ts`. */
+/** The state of one log directory. See `LogDirStatus` in `server/src/node/disks/log-dir-monitor.ts`. */
 const logDir = struct({
   path: string,
   id: string,
@@ -67,7 +67,7 @@ const logDir = struct({
 /**
  * `tierFailure`, `tier` and `tieredReplica` report the state of tiered storage. A tier is the set
  * of objects under one cluster's key prefix in the bucket. The fields are documented in
- * `common/src/tier-status.ts`.
+ * `tiering/src/tier-status.ts`.
  */
 const tierFailure = struct({
   operation: string,

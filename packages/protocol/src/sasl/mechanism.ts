@@ -85,6 +85,6 @@ export type TokenVerifier = (
   token: string,
 ) => Promise<{ readonly user: string; readonly expiresAtMs: number } | { readonly reason: string }>
 
-export type { SaltPassword } from '@trimaran/common/configured-credentials'
+export type { SaltPassword } from './configured-credentials.ts'
 
 export const rejectedStep = (reason: string): Rejected => ({ kind: 'rejected', reason })

@@ -1,4 +1,5 @@
-import { type BrokerId, scanInSteps, type Steps, warningWithPartitions } from '@trimaran/common'
+import { type BrokerId, scanInSteps, type Steps } from '@trimaran/common'
+import { warningWithPartitions } from '@trimaran/protocol/health-warnings/partition-warning'
 import {
   type HandoverReport,
   handoverTimeouts,

@@ -1,4 +1,5 @@
-import { type BrokerId, warningWithPartitions } from '@trimaran/common'
+import type { BrokerId } from '@trimaran/common'
+import { warningWithPartitions } from '@trimaran/protocol/health-warnings/partition-warning'
 import { uncleanElectionAlternatives } from '@trimaran/metadata'
 import type { Deferral } from './decision-table.ts'
 import type { ClosedHealth, OpenHealth } from './replica-health.ts'

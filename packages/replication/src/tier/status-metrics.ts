@@ -2,7 +2,7 @@
 import { scanInSteps, type Steps } from '@trimaran/common'
 import type { SeriesLimit, WriteText } from '@trimaran/common/metrics'
 import { type PerItemGauge, writePerItemGauges } from '@trimaran/common/metrics/item-series'
-import type { TieredReplicaStatus, TierStatus } from '@trimaran/common/tier-status'
+import type { TieredReplicaStatus, TierStatus } from '@trimaran/tiering/tier-status'
 import type { Partition } from '../partition.ts'
 
 export interface LeaderStatus extends TieredReplicaStatus {

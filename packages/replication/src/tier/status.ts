@@ -5,7 +5,7 @@ import {
   type WriteText,
 } from '@trimaran/common/metrics'
 import { partitionKey, sleepFor, runToCompletion, type Steps, scanInSteps } from '@trimaran/common'
-import type { TieredReplicaStatus, TierFailure, TierStatus } from '@trimaran/common/tier-status'
+import type { TieredReplicaStatus, TierFailure, TierStatus } from '@trimaran/tiering/tier-status'
 import { nextSealedEndOffset } from '@trimaran/log/tiering'
 import { isTieredTopic, type TopicImage } from '@trimaran/metadata'
 import type { TierContext } from '@trimaran/tiering/context'

@@ -14,7 +14,12 @@ import {
   isSameAddress,
   type LocationRecord,
 } from '@trimaran/transport/copy-detection/copy-guard'
-import { isSameFile, readFileIdentity, readLocation, writeLocation } from './location-file.ts'
+import {
+  isSameFile,
+  readFileIdentity,
+  readLocation,
+  writeLocation,
+} from '@trimaran/transport/copy-detection/location-file'
 import type { StartHistory, AddressState } from '@trimaran/transport/copy-detection/messages'
 
 /**
@@ -216,7 +221,7 @@ async function storedAddresses({
   durable,
   logEvent,
 }: Start): Promise<Record<'brokers' | 'voters', readonly PeerAddress[]>> {
-  const { readSurvivingMetadata } = await import('../recovery/recover-quorum.ts')
+  const { readSurvivingMetadata } = await import('@trimaran/quorum-recovery/recover-quorum')
   try {
     const { image, voters } = readSurvivingMetadata(durable)
     const brokers = Array.from(image.brokers.values(), ({ id, nodeHost, nodePort }) => ({

@@ -2,13 +2,8 @@
  * Selects the events in a node's journal (its log of cluster events) that the health rules need to
  * diagnose problems.
  */
-import {
-  type ClusterEvent,
-  isShortStall,
-  mapInSteps,
-  runToCompletion,
-  type Steps,
-} from '@trimaran/common'
+import { type ClusterEvent, mapInSteps, runToCompletion, type Steps } from '@trimaran/common'
+import { isShortStall } from '@trimaran/journal/stalls'
 import type { Journal } from '../journal/journal.ts'
 
 const irrelevantKinds =

@@ -20,13 +20,13 @@ import { effectiveTopicConfig, Settings } from '@trimaran/metadata'
 import { reportedMinIsr } from '@trimaran/metadata/min-isr'
 import type { Journal } from '../journal/journal.ts'
 import type { ClusterNode } from '../node.ts'
-import type { StatusSources } from '../node/node-status.ts'
+import type { StatusSources } from '../node/status/node-status.ts'
 import { isKnownUnfenced } from '../node/peer-health.ts'
 import { isHealthEvent } from './health-events.ts'
 import { PeerStrays } from './peer-strays.ts'
 import { parseRecoveryTime } from './recovery-time.ts'
 import { collectReplicaProblems } from './replica-problems.ts'
-import { type ScannedSources, scanStatusSources } from '../node/status-scan.ts'
+import { type ScannedSources, scanStatusSources } from '../node/status/status-scan.ts'
 
 /**
  * `cutOff` and `unanswered` report unreachable nodes. They are not exported, because the `up`

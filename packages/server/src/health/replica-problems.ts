@@ -5,7 +5,7 @@
  */
 import type { StrayStatus } from '@trimaran/broker'
 import type { ReplicaProblem } from '@trimaran/diagnostics/health-snapshot'
-import type { StatusSources } from '../node/node-status.ts'
+import type { StatusSources } from '../node/status/node-status.ts'
 
 /** Bounds a DescribeNode response. The limit is per kind, so that no kind hides another. */
 const problemsMax = 1000

@@ -13,7 +13,7 @@ import {
   type TopicSnapshot,
 } from '@trimaran/diagnostics/health-snapshot'
 import { sortedUnique } from '@trimaran/diagnostics/format'
-import type { NodeStatus } from '../node/node-status.ts'
+import type { NodeStatus } from '../node/status/node-status.ts'
 import { parseRecoveryTime } from './recovery-time.ts'
 import { replicaProblems } from './replica-problems.ts'
 

@@ -8,7 +8,7 @@ import { anonymousPrincipal, type LogEvent, type Principal } from '@trimaran/com
 import { httpListenerName } from '@trimaran/config/http-tls'
 import type { ServerConfig } from '@trimaran/config/server-config'
 import { TlsListeners } from '@trimaran/listener/tls-listeners'
-import type { CertificateSource } from '../certificate-expiry.ts'
+import type { CertificateSource } from '../health/certificate-expiry.ts'
 import type { ConnectionTable } from './connection-table.ts'
 
 /** No HTTP method begins with this byte. */

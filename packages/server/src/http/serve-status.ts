@@ -1,7 +1,7 @@
 import type { ServerResponse } from 'node:http'
 import { selectHealthEvents } from '../health/health-events.ts'
 import type { ClusterNode } from '../node.ts'
-import { scanNodeStatus } from '../node/node-status.ts'
+import { scanNodeStatus } from '../node/status/node-status.ts'
 import { writeJson } from './json-writer.ts'
 import { streamResponse } from './responses.ts'
 

@@ -1,6 +1,6 @@
 import type { Scheduler } from '@trimaran/common'
 import type { ClusterNode } from '../node.ts'
-import { nodeWarnings } from '../node/node-status.ts'
+import { nodeWarnings } from '../node/status/node-status.ts'
 
 /** By scheduler, because the jobs of a node that halts never complete. */
 const running = new WeakMap<Scheduler, Promise<readonly string[]>>()

@@ -2,7 +2,6 @@ import {
   type Clock,
   ClusterError,
   type EventId,
-  longStallMs,
   nextRunMs,
   type NodeId,
   type Offset,
@@ -10,6 +9,7 @@ import {
   isInternalError,
   isProgrammingError,
 } from '@trimaran/common'
+import { longStallMs } from '@trimaran/journal/stalls'
 import type { ChangedSetting, LocalFacts, NewEvent } from '@trimaran/common'
 import { productVersion } from '@trimaran/common/tool'
 import { settingDef } from '@trimaran/metadata'

@@ -14,7 +14,7 @@ import type {
   LogLevels,
 } from '@trimaran/common'
 import type { MetricsRegistry } from '@trimaran/common/metrics'
-import type { ConfiguredCredentials } from '@trimaran/common/configured-credentials'
+import type { ConfiguredCredentials } from '@trimaran/protocol/sasl/configured-credentials'
 import type { ObjectStore } from '@trimaran/common/object-store'
 import type { ZeroCopyPort } from '@trimaran/log'
 import type { Endpoint, InitialSecurity, MetadataPublisher } from '@trimaran/metadata'

@@ -8,7 +8,7 @@ import {
   type PeerRequests,
 } from '@trimaran/transport/rpc/envelope'
 import { serveRelayed } from '@trimaran/transport/rpc/client-request'
-import type { ControllerActivation } from './controller-activation.ts'
+import type { ControllerActivation } from './quorum/controller-activation.ts'
 import type { ClusterNodeOptions } from './node-options.ts'
 import type { PeerMonitor } from './peer-monitor.ts'
 

@@ -2,7 +2,7 @@ import type { ControllerRequests, LeaderLease } from '@trimaran/broker'
 import { type Clock, ClusterError, type LogEvent, type NodeId, type Offset } from '@trimaran/common'
 import type { Image } from '@trimaran/metadata'
 import { type RaftDriver, suspicionTimeoutMinMs } from '@trimaran/raft'
-import { describeQuorum } from './node-status.ts'
+import { describeQuorum } from './status/node-status.ts'
 
 export type QuorumView = ControllerRequests['describeQuorum']['response']
 type Voters = readonly { readonly nodeId: NodeId }[]

@@ -2,12 +2,8 @@
  * Finds the values in a node's configuration that have no effect because another value takes
  * precedence.
  */
-import {
-  isStaticAccessControlConfig,
-  type LocalFacts,
-  type NodeId,
-  shellQuote,
-} from '@trimaran/common'
+import { type LocalFacts, type NodeId, shellQuote } from '@trimaran/common'
+import { isStaticAccessControlConfig } from '@trimaran/metadata/configs/static-access-control-configs'
 import {
   type Acl,
   brokerConfigLayers,

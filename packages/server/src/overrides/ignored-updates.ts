@@ -1,4 +1,5 @@
-import { isStaticAccessControlConfig, type LogEvent, type NodeId } from '@trimaran/common'
+import type { LogEvent, NodeId } from '@trimaran/common'
+import { isStaticAccessControlConfig } from '@trimaran/metadata/configs/static-access-control-configs'
 import {
   brokerConfigLayers,
   controllerStatePrefix,

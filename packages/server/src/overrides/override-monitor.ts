@@ -1,10 +1,5 @@
-import {
-  type Clock,
-  type LogEvent,
-  nextRunMs,
-  overrideWarning,
-  type EmitEvent,
-} from '@trimaran/common'
+import { type Clock, type LogEvent, nextRunMs, type EmitEvent } from '@trimaran/common'
+import { overrideWarning } from '@trimaran/protocol/health-warnings/override-warning'
 import { type Image, emptyImage, Settings } from '@trimaran/metadata'
 import type { RaftStatus } from '@trimaran/raft'
 import type { PeerLinks } from '@trimaran/transport/rpc/peer-links'

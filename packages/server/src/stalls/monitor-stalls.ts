@@ -1,6 +1,6 @@
 import { type RunObserver, schedulerOf } from '@trimaran/common'
 import { openThreadProbe } from '@trimaran/runtime/thread-usage'
-import { onLoopDelaySample } from '../metrics.ts'
+import { onLoopDelaySample } from '../metrics/metrics.ts'
 import { StallDetector } from './stall-detector.ts'
 import { StallReporter, type StallReporterPorts } from './stall-reporter.ts'
 

@@ -1,5 +1,5 @@
 import type { Clock, EmitEvent, LogEvent, NodeId, StallFacts } from '@trimaran/common'
-import { longStallMs, noticeableStallMs, stallEventWindowMs } from '@trimaran/common'
+import { longStallMs, noticeableStallMs, stallEventWindowMs } from '@trimaran/journal/stalls'
 import { bean, type MetricsRegistry } from '@trimaran/common/metrics'
 
 /**

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { ClusterError } from '@trimaran/common'
 import { scratchDirectory } from '@trimaran/test-support/scratch'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { watchLateLogDirs } from '../../src/late-log-dirs.ts'
+import { watchLateLogDirs } from '../../src/directories/late-log-dirs.ts'
 
 const path = scratchDirectory()
 

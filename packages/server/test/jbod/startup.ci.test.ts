@@ -8,9 +8,9 @@ import { loadConfig } from '@trimaran/config/server-config'
 import { formatGenerationFile, generationFilePath } from '@trimaran/log/generation-file'
 import { formatPlacementFile, parsePlacementFile } from '@trimaran/log/placement-file'
 import { beforeEach, expect, onTestFinished, test } from 'vitest'
-import { openDiskStorage } from '../../src/node-storage.ts'
-import { planRecovery } from '../../src/recovery/recovery-plan.ts'
-import { readPlacementFile } from '../../src/stored-log-dirs.ts'
+import { openDiskStorage } from '../../src/directories/node-storage.ts'
+import { planRecovery } from '@trimaran/quorum-recovery/recovery-plan'
+import { readPlacementFile } from '@trimaran/config/stored-log-dirs'
 
 const random = new Prng(1)
 let root, a, b, c, ids

@@ -8,7 +8,7 @@ import { systemRandom } from '@trimaran/runtime/random'
 import { createCertificateAuthority, issueCertificate } from '@trimaran/security/test-certificates'
 import { expect } from 'vitest'
 import { NodeHost } from '../../src/node-host.ts'
-import { MemoryStorage } from '../../src/node-storage.ts'
+import { MemoryStorage } from '../../src/directories/node-storage.ts'
 
 export const eventually = { timeout: 30_000, interval: 10 }
 export const authorizer = {

@@ -3,7 +3,7 @@
  */
 import type { Broker } from '@trimaran/broker'
 import { countSkippedOffsets } from '@trimaran/client/fetched-records'
-import { consumerLag } from '@trimaran/common'
+import { consumerLag } from '@trimaran/protocol/consumer-lag'
 import {
   deliveryStates,
   isArchivingState,

@@ -4,7 +4,7 @@
  * See docs/internals/tiered-storage.md.
  */
 import type { BrokerId, LeaderEpoch, Offset, Random, TopicId } from '@trimaran/common'
-import type { ConfiguredCredentials } from '@trimaran/common/configured-credentials'
+import type { ConfiguredCredentials } from '@trimaran/protocol/sasl/configured-credentials'
 import { isMissingOrCorrupt, type ObjectStore } from '@trimaran/common/object-store'
 import { effectiveTopicConfig, type Image } from '@trimaran/metadata'
 import { listKeys, readJson } from '../format/document.ts'

@@ -7,7 +7,7 @@ import {
   type TopicId,
 } from '@trimaran/common'
 import { formatNodes } from '@trimaran/common/format'
-import type { RestoreProgress } from '@trimaran/common/restore-report'
+import type { RestoreProgress } from './report.ts'
 import { partitionOf } from '@trimaran/metadata'
 import { checkpointsPrefix, encodeCheckpoints } from '../backup/checkpoints.ts'
 import { isGroupStateTopic, restorePrefix } from '../backup/format.ts'

@@ -1,6 +1,6 @@
 /** Adjusts the records of the group and share coordinators to the restored partitions. */
 import { concatBytes, type Offset, type Steps, zeroUuid } from '@trimaran/common'
-import type { RestoredPartition, RestoredTopic } from '@trimaran/common/restore-report'
+import type { RestoredPartition, RestoredTopic } from './report.ts'
 import {
   batchSizeBytes,
   consumerGroupCurrentMemberAssignmentRecord,

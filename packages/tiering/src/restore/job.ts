@@ -4,7 +4,7 @@
  */
 import type { Hashing } from '@trimaran/common'
 import type { ObjectStore } from '@trimaran/common/object-store'
-import type { RestoreReport } from '@trimaran/common/restore-report'
+import type { RestoreReport } from './report.ts'
 import {
   configKey,
   type Image,

@@ -3,7 +3,7 @@
  * that the lost cluster did not revoke those, the operator has to confirm them.
  */
 import type { Hashing } from '@trimaran/common'
-import type { ConfiguredCredentials } from '@trimaran/common/configured-credentials'
+import type { ConfiguredCredentials } from '@trimaran/protocol/sasl/configured-credentials'
 import type { ScramCredential } from '@trimaran/metadata'
 import { deriveScramKeys, scramAlgorithms, type ScramMechanism } from '@trimaran/protocol'
 import { printableShellQuote } from '@trimaran/common/printable'

@@ -5,7 +5,7 @@
  */
 import { type LeaderEpoch, must } from '@trimaran/common'
 import type { ObjectStore } from '@trimaran/common/object-store'
-import type { RestoredPartition } from '@trimaran/common/restore-report'
+import type { RestoredPartition } from './report.ts'
 import { restoreProducers } from '@trimaran/log/tiering'
 import type { RemoteLog } from '@trimaran/metadata'
 import {

@@ -5,7 +5,7 @@ import {
   type ObjectStore,
   ObjectStoreError,
 } from '@trimaran/common/object-store'
-import type { RestoredPartition, RestoredTopic } from '@trimaran/common/restore-report'
+import type { RestoredPartition, RestoredTopic } from './report.ts'
 import type { Image, RemoteLog } from '@trimaran/metadata'
 import type { CheckpointFile, GroupPosition } from '../backup/checkpoints.ts'
 import type { BackupChunk } from '../backup/format.ts'

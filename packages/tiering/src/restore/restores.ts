@@ -1,6 +1,6 @@
 import { enforcesSubnets } from '@trimaran/metadata'
 import { randomUuid, Semaphore, sleepFor, type TopicId } from '@trimaran/common'
-import type { RestoreProgress, RestoreReport } from '@trimaran/common/restore-report'
+import type { RestoreProgress, RestoreReport } from './report.ts'
 import { errorCodes } from '@trimaran/protocol'
 import { inactiveSubnetsBlocker } from './access.ts'
 import type { StaticConfig } from '../backup/format.ts'

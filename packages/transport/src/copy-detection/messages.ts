@@ -13,7 +13,7 @@ import {
   text,
   texts,
   enumField,
-} from '@trimaran/common/message-fields'
+} from '@trimaran/metadata/message-fields'
 
 /**
  * - `settled`: the addresses in the metadata belong to this node's own cluster.

@@ -12,7 +12,7 @@ import {
   type MessageOf,
   text,
   texts,
-} from '@trimaran/common/message-fields'
+} from '@trimaran/metadata/message-fields'
 import { createMessageCodec, decodeFrame, encodePieces, type MessageCodec } from '../rpc/wire.ts'
 
 const nonceField = bytes(1)

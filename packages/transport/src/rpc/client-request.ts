@@ -4,7 +4,14 @@
  * does for a forwarded request.
  */
 import type { NodeId } from '@trimaran/common'
-import { bool, bytes, type MessageOf, nullable, text, texts } from '@trimaran/common/message-fields'
+import {
+  bool,
+  bytes,
+  type MessageOf,
+  nullable,
+  text,
+  texts,
+} from '@trimaran/metadata/message-fields'
 import type { PeerLinks } from './peer-links.ts'
 
 const request = {

@@ -9,7 +9,7 @@ import {
   nullable,
   text,
   type MessageOf,
-} from '@trimaran/common/message-fields'
+} from '@trimaran/metadata/message-fields'
 import type {
   AddOrVerifyRequest,
   AddOrVerifyResponse,

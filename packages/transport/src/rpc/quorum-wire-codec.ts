@@ -11,7 +11,7 @@ import {
   enumField,
   type Fields,
   type FieldsOf,
-} from '@trimaran/common/message-fields'
+} from '@trimaran/metadata/message-fields'
 import { createMessageCodec, readMessage, writeMessage } from './wire.ts'
 import type { MessageCodec, Reader, Writer } from './wire.ts'
 

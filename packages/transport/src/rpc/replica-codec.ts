@@ -12,7 +12,7 @@ import {
   text,
   enumField,
   type FieldsOf,
-} from '@trimaran/common/message-fields'
+} from '@trimaran/metadata/message-fields'
 import type {
   CheckCopyRequest,
   CheckCopyResponse,

@@ -9,7 +9,7 @@ import {
   nullable,
   text,
   enumField,
-} from '@trimaran/common/message-fields'
+} from '@trimaran/metadata/message-fields'
 import type {
   AppendDeadLettersRequest,
   AppendDeadLettersResponse,

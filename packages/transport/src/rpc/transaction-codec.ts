@@ -1,6 +1,6 @@
 /** The protobuf fields of the inter-node calls for transactions. */
-import { bool, int, ints, list, message, nullable, text } from '@trimaran/common/message-fields'
-import type { FieldsOf, MessageOf } from '@trimaran/common/message-fields'
+import { bool, int, ints, list, message, nullable, text } from '@trimaran/metadata/message-fields'
+import type { FieldsOf, MessageOf } from '@trimaran/metadata/message-fields'
 import type {
   AddOrVerifyRequest,
   AddOrVerifyResponse,

@@ -1,10 +1,10 @@
 import protobuf from 'protobufjs/minimal.js'
 import { assert, AssertionError, ClusterError, emptyBytes } from '@trimaran/common'
-import type { Field, Fields } from '@trimaran/common/message-fields'
+import type { Field, Fields } from '@trimaran/metadata/message-fields'
 import { ProtoWriter } from './proto-writer.ts'
 
 /**
- * Compiles protobuf codecs from the tables of `common/src/message-fields.ts`. All numbers are
+ * Compiles protobuf codecs from the tables of `metadata/src/message-fields.ts`. All numbers are
  * `sint64`, read without Long; `bytes` are views of the frame. As usual in protobuf, fields with
  * default values are omitted.
  */

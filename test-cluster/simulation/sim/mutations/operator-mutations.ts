@@ -1,7 +1,7 @@
 import { at, type Mutation, testIn } from './mutation.ts'
 
 const history = at('raft/src/history.ts')
-const raftConfig = at('server/src/node/raft-config.ts')
+const raftConfig = at('server/src/node/quorum/raft-config.ts')
 const node = at('server/src/node.ts')
 const losses = at('log/src/directory/losses.ts')
 const directoryNames = at('log/src/directory/directory-names.ts')

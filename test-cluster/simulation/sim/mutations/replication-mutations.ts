@@ -46,11 +46,11 @@ export const replicationMutations = {
     row: null,
     rule: 'an append that hit a full disk is retried without truncating its partial write',
     edits: [
-      at('server/src/node/retrying-disk.ts')(
+      at('server/src/node/disks/retrying-disk.ts')(
         'await this.truncateAsync(sizeBytes)\n      await retryWhenSpaceAvailable(',
         'await retryWhenSpaceAvailable(',
       ),
-      at('server/src/node/retrying-disk.ts')(
+      at('server/src/node/disks/retrying-disk.ts')(
         'if (isDiskFull(retryError)) await this.truncateAsync(sizeBytes)',
         '',
       ),

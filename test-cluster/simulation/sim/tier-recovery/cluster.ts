@@ -1,5 +1,5 @@
 import { must, type NodeId } from '@trimaran/common'
-import type { TierStatus } from '@trimaran/common/tier-status'
+import type { TierStatus } from '@trimaran/tiering/tier-status'
 import { Ledger } from '../../checkers/tiering/ledger.ts'
 import { Violation } from '../../checkers/violation.ts'
 import { admin } from '../access/access-cluster.ts'

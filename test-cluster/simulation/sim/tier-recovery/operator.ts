@@ -1,6 +1,6 @@
 /** The procedures of the manual, as the requests that the commands send. */
 import { must } from '@trimaran/common'
-import type { RestoreReport } from '@trimaran/common/restore-report'
+import type { RestoreReport } from '@trimaran/tiering/restore/report'
 import { errorCodes, privateApis, type RequestOf } from '@trimaran/protocol'
 import { encodeSerial } from '../../checkers/tiering/stored-records.ts'
 import { violated } from '../../checkers/violation.ts'

@@ -1,4 +1,4 @@
-import type { RestoreReport } from '@trimaran/common/restore-report'
+import type { RestoreReport } from '@trimaran/tiering/restore/report'
 import {
   checkAccess,
   checkProcessed,

@@ -1,6 +1,6 @@
 /** S10: restores a new cluster from the bucket, and reads it as a client. */
 import { must, type Offset, type Prng } from '@trimaran/common'
-import type { RestoredPartition, RestoreReport } from '@trimaran/common/restore-report'
+import type { RestoredPartition, RestoreReport } from '@trimaran/tiering/restore/report'
 import { apis, decodeBatch, errorCodes, forEachBatch, privateApis } from '@trimaran/protocol'
 import type { CommittedLog } from '../../checkers/committed-log.ts'
 import { checkRestored } from '../../checkers/tiering/restore-plans.ts'

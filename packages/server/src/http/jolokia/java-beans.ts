@@ -1,7 +1,7 @@
 import { availableParallelism, freemem, hostname, loadavg, release, totalmem, type } from 'node:os'
 import { getHeapStatistics } from 'node:v8'
 import type { Bean, BeanValue } from '@trimaran/broker'
-import { cpuLoad } from '../../metrics.ts'
+import { cpuLoad } from '../../metrics/metrics.ts'
 import { openFileLimit } from '@trimaran/runtime/open-file-limit'
 import { openFileCount } from '@trimaran/runtime/process-files'
 

@@ -1,0 +1,47 @@
+import type { Clock } from '../ports/ports.ts'
+import { schedulerOf, type SlicedJob } from './scheduler.ts'
+import type { Steps } from './steps.ts'
+
+/** A job of the scheduler that runs its tasks one at a time, in order. */
+export class SerialJob {
+  readonly #clock: Clock
+  readonly #job: SlicedJob
+  /** The first task is in progress. */
+  readonly #tasks: Iterator<void>[] = []
+  #isStarted = false
+  #isStopped = false
+
+  constructor(clock: Clock, job: SlicedJob) {
+    this.#clock = clock
+    this.#job = { ...job, isAbandoned: () => this.#isStopped }
+  }
+
+  get isIdle(): boolean {
+    return this.#tasks.length === 0
+  }
+
+  /** If the job is idle, a short task completes before this returns. */
+  run(task: Iterator<void>): void {
+    if (this.#isStopped) return
+    this.#tasks.push(task)
+    if (!this.#isStarted) schedulerOf(this.#clock).start(this.#job, this.#runTasks())
+  }
+
+  /** Drops all tasks. A step may call this. */
+  stop(): void {
+    this.#isStopped = true
+    this.#tasks.length = 0
+  }
+
+  *#runTasks(): Steps {
+    this.#isStarted = true
+    try {
+      for (let task = this.#tasks[0]; task !== undefined; task = this.#tasks[0]) {
+        if (task.next().done === true) this.#tasks.shift()
+        if (!this.isIdle) yield
+      }
+    } finally {
+      this.#isStarted = false
+    }
+  }
+}
