@@ -3,9 +3,8 @@
  * missed heartbeats. This module merges those observations, and the affected node's own events,
  * into one synthetic `node.away` event per node outage.
  */
-import type { StallFacts } from '@trimaran/common'
+import type { ClusterEvent, EventId, EventOf, NodeId, StallFacts } from '@trimaran/common'
 import { isShortStall } from '@trimaran/journal/stalls'
-import type { ClusterEvent, EventId, EventOf, NodeId } from '@trimaran/common'
 import { sortedUnique } from './format.ts'
 import { attributeFaults } from './fault-attribution.ts'
 import { findLinkFaultEvents } from './link-faults.ts'

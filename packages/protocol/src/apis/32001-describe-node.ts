@@ -47,7 +47,9 @@ const quorum = struct({
   followers: array(struct({ nodeId: int32, logEndOffset: int64, fetchedAgoMs: int64 })),
 })
 
-/** The state of one log directory. See `LogDirStatus` in `server/src/node/disks/log-dir-monitor.ts`. */
+/**
+ * The state of one log directory. See `LogDirStatus` in `server/src/node/disks/log-dir-monitor.ts`.
+ */
 const logDir = struct({
   path: string,
   id: string,

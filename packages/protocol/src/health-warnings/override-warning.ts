@@ -3,8 +3,7 @@
  * config. Nodes report warnings as plain strings, so the redaction for users who may not describe
  * configs has to match the text.
  */
-import type { NodeId } from '@trimaran/common'
-import type { LocalFacts } from '@trimaran/common'
+import type { LocalFacts, NodeId } from '@trimaran/common'
 
 export const overrideWarning = (
   nodeId: NodeId,

@@ -27,8 +27,8 @@ interface Place {
 
 /**
  * Tracks the internal errors of one node, which are the log records that have `internalError: true`
- * (common/src/errors/internal-error.ts). They never affect readiness or liveness, because a client may be
- * able to provoke one.
+ * (common/src/errors/internal-error.ts). They never affect readiness or liveness, because a client
+ * may be able to provoke one.
  */
 export class InternalErrors {
   readonly #clock: Pick<Clock, 'monotonicMs'>
