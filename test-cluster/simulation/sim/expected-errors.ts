@@ -60,15 +60,18 @@ const ofPrefix: ReadonlySet<string> = new Set([
   'partition continues without its missing records',
 ])
 
-/** A follower whose log ends inside its leader's deleted prefix must quarantine its records. */
+/**
+ * A follower must quarantine its records in its leader's deleted prefix, if its log ends inside
+ * that prefix or must be rebuilt. No record beyond the prefix may be reported as lost.
+ */
 const isQuarantinedBelow = (
   erasedTo: number,
   phrase: string,
-  { keptIn, endOffset }: Fields,
+  { keptIn, endOffset, lostEndOffset }: Fields,
 ): boolean =>
   phrase === 'committed records are lost' &&
   typeof keptIn === 'string' &&
-  Number(endOffset) < erasedTo
+  (Number(endOffset) < erasedTo || Number(lostEndOffset) <= erasedTo)
 
 /**
  * P8: a follower that may have missed a tombstone rebuilds its log, and must quarantine the records
