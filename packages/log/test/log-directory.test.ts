@@ -52,7 +52,9 @@ test('the files of a directory are those of Kafka, and the header journal', asyn
   )
   expect(text(bench, 'data/replication-offset-checkpoint')).toBe('0\n1\norders 0 3\n')
   expect(text(bench, 'data/recovery-point-offset-checkpoint')).toBe('0\n1\norders 0 5\n')
-  expect(text(bench, 'data/log-start-offset-checkpoint')).toBe('0\n1\norders 0 1\n')
+  expect(text(bench, 'data/log-start-offset-checkpoint')).toMatch(
+    /^0\n2\norders 0 1\n__trimaran_checksum 0 0\d{10}\n$/,
+  )
 })
 
 test('topics with dots and dashes in their names keep them', async () => {

@@ -316,6 +316,35 @@ test('a corrupt log start offset beyond the end does not delete a log that lost 
   expect(bench.readAll()).toHaveLength(1000)
 })
 
+const startCheckpoint = 'data/log-start-offset-checkpoint'
+
+async function killedWithStartOffset(offset: number) {
+  const bench = tenBatches()
+  bench.log.incrementLogStartOffset(offset)
+  await bench.clock.run(2000)
+  bench.kill('process')
+  return { disk: bench.disk, bytes: Buffer.from(bench.servingDisk.readFile(startCheckpoint)) }
+}
+
+test('no flipped bit of the log start offset checkpoint deletes a record', async () => {
+  const killed = await killedWithStartOffset(1)
+  expect(new Bench({ disk: killed.disk.clone(new Prng(1)) }).log.logStartOffset).toBe(1)
+  for (let bit = 0; bit < 8 * killed.bytes.length; bit++) {
+    const [disk, bytes] = [killed.disk.clone(new Prng(1)), Buffer.from(killed.bytes)]
+    bytes[bit >> 3] ^= 1 << (bit & 7)
+    disk.writeFileAtomic(startCheckpoint, bytes)
+    expect(new Bench({ disk }).log.logStartOffset, bytes.toString()).toBeLessThanOrEqual(1)
+  }
+})
+
+test('deleted records stay deleted after a rollback has rewritten the checkpoint', async () => {
+  const { disk, bytes } = await killedWithStartOffset(1)
+  // 0.7.0 takes the checksum for a partition's offset, and writes it again as a plain number.
+  const rewritten = bytes.toString().replace('orders 0 1', 'orders 0 2')
+  disk.writeFileAtomic(startCheckpoint, Buffer.from(rewritten.replace(/\d+(?=\n$)/, Number)))
+  expect(new Bench({ disk }).log.logStartOffset).toBe(2)
+})
+
 /** Makes every kind of change to the disk. Offsets below `seen.flushed` were flushed. */
 async function scenario(bench: Bench, seen: { flushed: number }): Promise<void> {
   const flush = async () => {

@@ -48,17 +48,36 @@ export function formatOffsets(entries: Iterable<CheckpointEntry>): Uint8Array {
   return encodeText(formatHeader(all.length) + formatOffsetLines(all))
 }
 
+const checksumTopic = '__trimaran_checksum'
+/** More digits than a CRC has, so that the value always starts with a zero. */
+const checksumDigits = 11
+
+/**
+ * Returns the last line of a file that has a checksum. It has the form of an entry, so that a node
+ * can be rolled back to 0.7.0. That release keeps the entry while it changes the others, but drops
+ * the leading zeros, which shows that the checksum is outdated.
+ */
+export const formatChecksumLine = (entryLines: Uint8Array): string =>
+  `${checksumTopic} 0 ${String(crc32c(entryLines)).padStart(checksumDigits, '0')}\n`
+
+function hasWrongChecksum(lines: readonly string[]): boolean {
+  const last = `${lines.at(-1)}\n`
+  if (!last.startsWith(`${checksumTopic} 0 0`)) return false
+  const entryLines = lines.slice(0, -1).map(line => `${line}\n`)
+  return last !== formatChecksumLine(encodeText(entryLines.join('')))
+}
+
 /** Returns null if the file is corrupt. Ignoring a checkpoint is always safe. */
 export function parseOffsets(bytes: Uint8Array): CheckpointEntry[] | null {
   const lines = parseEntryLines(bytes)
-  if (lines === null) return null
+  if (lines === null || hasWrongChecksum(lines)) return null
   const entries: CheckpointEntry[] = []
   for (const line of lines) {
     const [topicName, partitionText, offsetText, ...rest] = line.split(' ')
     const partition = parseCount(partitionText)
     const offset = parseCount(offsetText)
     if (!topicName || partition === null || offset === null || rest.length > 0) return null
-    entries.push({ topicName, partition, offset })
+    if (topicName !== checksumTopic) entries.push({ topicName, partition, offset })
   }
   return entries
 }

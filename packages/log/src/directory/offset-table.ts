@@ -1,5 +1,11 @@
 import { type Offset, concatBytes, type Steps } from '@trimaran/common'
-import { type CheckpointEntry, encodeText, formatHeader, formatOffsetLines } from './checkpoints.ts'
+import {
+  type CheckpointEntry,
+  encodeText,
+  formatChecksumLine,
+  formatHeader,
+  formatOffsetLines,
+} from './checkpoints.ts'
 
 /** Encoding a chunk takes about 30 µs. */
 export const entriesPerChunk = 128
@@ -25,7 +31,12 @@ const encodeChunk = (chunk: Chunk): Uint8Array =>
 export class OffsetTable {
   readonly #byTopic = new Map<string, Map<number, Entry>>()
   readonly #chunks = new Set<Chunk>()
+  readonly #hasChecksum: boolean
   #lastChunk: Chunk = { entries: [], bytes: null }
+
+  constructor({ hasChecksum = false } = {}) {
+    this.#hasChecksum = hasChecksum
+  }
 
   get(topicName: string, partition: number): Offset | undefined {
     return this.#byTopic.get(topicName)?.get(partition)?.offset
@@ -66,7 +77,10 @@ export class OffsetTable {
       count += chunk.entries.length
       return encodeChunk(chunk)
     })
-    return concatBytes([encodeText(formatHeader(count)), ...parts])
+    if (!this.#hasChecksum) return concatBytes([encodeText(formatHeader(count)), ...parts])
+    const lines = concatBytes(parts)
+    const checksumLine = encodeText(formatChecksumLine(lines))
+    return concatBytes([encodeText(formatHeader(count + 1)), lines, checksumLine])
   }
 
   #add(topicName: string, partition: number): Entry {

@@ -171,8 +171,9 @@ function loadState(segments: Segments, checkpoints: LogCheckpoints): LogState {
 }
 
 /**
- * The checkpoint has no checksum, and believing it would delete the whole log. A log can end below
- * its start offset only if it has lost writes, or if other evidence shows that it was once longer.
+ * A checkpoint from Kafka or a release before 0.8.0 has no checksum, and believing it would delete
+ * the whole log. A log can end below its start offset only if it has lost writes, or if other
+ * evidence shows that it was once longer.
  */
 const isStartOffsetCorrupt = (stored: LogCheckpoints, logEndOffset: Offset): boolean =>
   stored.logStartOffset > logEndOffset &&
