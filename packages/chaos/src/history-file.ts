@@ -5,7 +5,7 @@
 import { closeSync, createReadStream, openSync, writeSync } from 'node:fs'
 import { createInterface } from 'node:readline'
 import { Readable } from 'node:stream'
-import { detectEncoding } from '@trimaran/common/text-file'
+import { notUtf8Message } from '@trimaran/common/text-file'
 import { CliError, UsageError } from '@trimaran/common/tool'
 import {
   type Assignment,
@@ -200,14 +200,13 @@ export class HistoryFile {
 }
 
 /**
- * Decodes a file in chunks, detecting its encoding. A history can exceed the maximum string length.
+ * Decodes a file in chunks, because a history can exceed the maximum string length. The decoder is
+ * never flushed: a run that was killed may have left a partial character in its last line.
  */
 async function* readTextChunks(path: string): AsyncGenerator<string> {
-  let decoder: InstanceType<typeof TextDecoder> | undefined
-  for await (const bytes of createReadStream(path) as AsyncIterable<Buffer>) {
-    decoder ??= new TextDecoder(detectEncoding(bytes))
+  const decoder = new TextDecoder('utf-8', { fatal: true })
+  for await (const bytes of createReadStream(path) as AsyncIterable<Buffer>)
     yield decoder.decode(bytes, { stream: true })
-  }
 }
 
 /** Reads a history file. A truncated last line, for example after a kill, is ignored. */
@@ -227,12 +226,16 @@ export async function readHistory(path: string): Promise<History> {
         reader.parseLine(line)
       } catch (error) {
         if (!(error instanceof HistoryFormatError)) throw error
+        // UTF-16 without a byte order mark is often valid UTF-8.
+        if (lineNumber === 1 && line.includes('\0')) throw new UsageError(notUtf8Message(path))
         parseError = `${path}:${lineNumber}: ${error.message}. See docs/reference/history-format.md for the format.`
         if (line.endsWith('}')) throw new UsageError(parseError)
       }
     }
   } catch (error) {
     if (error instanceof CliError) throw error
+    if ((error as NodeJS.ErrnoException).code === 'ERR_ENCODING_INVALID_ENCODED_DATA')
+      throw new UsageError(notUtf8Message(path))
     throw new UsageError(`Cannot read the history file: ${(error as Error).message}`)
   }
   return history

@@ -154,13 +154,32 @@ test('a history file is read back completely, except for a truncated last line',
 })
 
 test.each([
-  ['a byte-order mark', '\uFEFF', '\n', 'utf8'],
-  ['UTF-16 and CR LF', '\uFEFF', '\r\n', 'utf16le'],
-  ['UTF-16 without a mark', '', '\n', 'utf16le'],
-  ['CR alone', '', '\r', 'utf8'],
-] as const)('a history with %s is read like any other', async (_, mark, end, encoding) => {
+  ['a byte-order mark', '\uFEFF', '\n'],
+  ['CR LF', '', '\r\n'],
+  ['CR alone', '', '\r'],
+] as const)('a history with %s is read like any other', async (_, mark, end) => {
   const path = join(scratch, 'saved.jsonl')
   const lines = lossy.map(line => `${JSON.stringify(line)}${end}`)
-  writeFileSync(path, mark + lines.join(''), encoding)
+  writeFileSync(path, mark + lines.join(''))
+  expect(judge(await readHistory(path), all)).toEqual(judge(historyOf(lossy), all))
+})
+
+test.each([
+  ['UTF-16', Buffer.from('\uFEFF{"f":"note"}\n', 'utf16le')],
+  ['UTF-16 without a byte order mark', Buffer.from('{"f":"note"}', 'utf16le')],
+  ['Windows-1252', Buffer.from('{"f":"note","text":"é"}\n', 'latin1')],
+])('a history in %s is rejected', async (_, bytes) => {
+  const path = join(scratch, 'saved.jsonl')
+  writeFileSync(path, bytes)
+  await expect(readHistory(path)).rejects.toThrow(`${path} is not UTF-8 text`)
+})
+
+test.each([
+  ['within a character', Buffer.from('{"f":"note","text":"é').subarray(0, -1)],
+  ['with the zeros of an unwritten block', Buffer.alloc(64)],
+])('a history that a crash ended %s is read', async (_, tail) => {
+  const path = join(scratch, 'saved.jsonl')
+  const lines = lossy.map(line => Buffer.from(`${JSON.stringify(line)}\n`))
+  writeFileSync(path, Buffer.concat([...lines, tail]))
   expect(judge(await readHistory(path), all)).toEqual(judge(historyOf(lossy), all))
 })

@@ -137,10 +137,10 @@ describe('contexts', () => {
     expect((await command('topics ls')).stderr).toContain('Using context "live" instead of')
   })
 
-  test('the contexts file loads in any encoding; unknown keys are preserved and never ignored', async () => {
+  test('the contexts file may have a byte order mark; unknown keys are kept and never ignored', async () => {
     const secure = { bootstrapServer: live, tls: true }
     mkdirSync(dirname(file), { recursive: true })
-    writeFileSync(file, `\uFEFF${JSON.stringify({ contexts: { secure } })}\r\n`, 'utf16le')
+    writeFileSync(file, `\uFEFF${JSON.stringify({ contexts: { secure } })}\r\n`)
     await command('contexts use secure')
     expect(await command('topics ls')).toMatchObject(
       rejected('has the key "tls", which this release'),

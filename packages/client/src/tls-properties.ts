@@ -1,10 +1,10 @@
 /** Converts Java and librdkafka `ssl.*` client properties to TLS settings. */
 import { readdir, readFile, stat } from 'node:fs/promises'
 import { join } from 'node:path'
-import { decodeTextFile } from '@trimaran/common/text-file'
 import type { ConfigProviders } from '@trimaran/security/config-providers'
 import { readJvmTrustStore, withJvmTrustStore } from '@trimaran/security/jvm-trust-store'
 import { nonBlank, type Setting, type Settings } from '@trimaran/security/settings'
+import { decodePemFile } from '@trimaran/security/store-files'
 import { ClientError } from './errors.ts'
 import type { ClientTls } from './security.ts'
 
@@ -83,15 +83,14 @@ const trimSetting = (setting: Setting | undefined): Setting | undefined =>
 export async function readPem(location: Setting | undefined): Promise<Setting | undefined> {
   const path = location?.value.trim() ?? ''
   if (location === undefined || path === '' || path === 'probe') return undefined
+  let contents: (readonly [file: string, bytes: Buffer])[]
   try {
     const files = (await stat(path)).isDirectory()
       ? (await readdir(path))
           .filter(name => /\.(pem|crt|\d)$/.test(name))
           .map(name => join(path, name))
       : [path]
-    const texts = await Promise.all(files.map(async file => decodeTextFile(await readFile(file))))
-    const value = texts.join('\n')
-    if (value.includes('-----BEGIN ')) return { key: location.key, value }
+    contents = await Promise.all(files.map(async file => [file, await readFile(file)] as const))
   } catch (error) {
     // Do not print a private key that was pasted in place of a path.
     const name = path.includes('-----') ? 'expected a file path, not inline PEM; the value' : path
@@ -100,5 +99,8 @@ export async function readPem(location: Setting | undefined): Promise<Setting | 
       `${name} cannot be read (${(error as NodeJS.ErrnoException).code}).`,
     )
   }
-  throw invalidProperty(location.key, `${path} contains no PEM data.`)
+  const invalid = (message: string): Error => invalidProperty(location.key, message)
+  const value = contents.map(([file, bytes]) => decodePemFile(bytes, file, invalid)).join('\n')
+  if (value.includes('-----BEGIN ')) return { key: location.key, value }
+  throw invalid(`${path} contains no PEM data.`)
 }

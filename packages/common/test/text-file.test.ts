@@ -2,20 +2,23 @@ import { expect, test } from 'vitest'
 import { decodeTextFile } from '../src/text/text-file.ts'
 
 const text = 'log.dirs=/données\r\nnode.id=3\n'
-const utf16be = (value: string): Buffer => Buffer.from(value, 'utf16le').swap16()
+const utf16 = (value: string): Buffer => Buffer.from(value, 'utf16le')
 
-test.each([
-  { name: 'UTF-8', bytes: Buffer.from(text) },
-  { name: 'UTF-8 with a byte-order mark', bytes: Buffer.from(`\uFEFF${text}`) },
-  { name: 'UTF-16, as PowerShell writes it', bytes: Buffer.from(`\uFEFF${text}`, 'utf16le') },
-  { name: 'UTF-16 without a byte-order mark', bytes: Buffer.from(text, 'utf16le') },
-  { name: 'big-endian UTF-16', bytes: utf16be(`\uFEFF${text}`) },
-  { name: 'big-endian UTF-16 without a byte-order mark', bytes: utf16be(text) },
-  { name: 'Latin-1, as Java reads its properties', bytes: Buffer.from(text, 'latin1') },
-])('$name', ({ bytes }) => {
-  expect(decodeTextFile(bytes)).toBe(text)
+test.each([text, '', 'a', '\uFFFD'])('%j is read with or without a byte order mark', value => {
+  expect(decodeTextFile(Buffer.from(value))).toBe(value)
+  expect(decodeTextFile(Buffer.from(`\uFEFF${value}`))).toBe(value)
 })
 
-test('short files are text, too', () => {
-  expect(['', 'a', 'ab'].map(short => decodeTextFile(Buffer.from(short)))).toEqual(['', 'a', 'ab'])
+test.each([
+  ['UTF-16, as Windows PowerShell writes it', utf16(`\uFEFF${text}`)],
+  ['big-endian UTF-16', utf16(`\uFEFF${text}`).swap16()],
+  ['UTF-16 that is also valid UTF-8', utf16('node.id=3')],
+  ['big-endian UTF-16 that is also valid UTF-8', utf16('node.id=3').swap16()],
+  ['UTF-16 that was appended to UTF-8', Buffer.concat([Buffer.from(text), utf16('a=b')])],
+  ['Windows-1252', Buffer.from(text, 'latin1')],
+  ['a truncated character', Buffer.from('é').subarray(0, 1)],
+])('%s is rejected with the name of the file and advice', (_, bytes) => {
+  expect(() => decodeTextFile(bytes, 'a.properties')).toThrow(
+    /^a\.properties is not UTF-8 text\..*Set-Content -Encoding utf8/,
+  )
 })

@@ -22,9 +22,11 @@ export function readRackFile(properties: Map<string, string>): ConfigNotice[] {
 }
 
 function read(path: string): string {
+  let bytes: Uint8Array
   try {
-    return decodeTextFile(readFileSync(path)).trim()
+    bytes = readFileSync(path)
   } catch (error) {
     throw badConfig(`${key}: cannot read ${path} (${(error as NodeJS.ErrnoException).code})`)
   }
+  return decodeTextFile(bytes, `${key}: ${path}`, badConfig).trim()
 }

@@ -157,9 +157,10 @@ function readJaasFile(properties: ReadonlyMap<string, string>, environment: Envi
       `-D${jaasFileProperty}: cannot read ${path} (${code}); mount the file, and make it readable by this user`,
     )
   }
+  const text = decodeTextFile(bytes, `-D${jaasFileProperty}: ${path}`, badConfig)
   const providers = new ConfigProviders(properties, environment)
   // The other sections are for clients, which have their own providers.
-  return parseJaasFile(path, decodeTextFile(bytes), systemProperties, (reference, section) =>
+  return parseJaasFile(path, text, systemProperties, (reference, section) =>
     section.endsWith('KafkaServer') ? providers.resolveJaasReference(path, reference) : reference,
   )
 }

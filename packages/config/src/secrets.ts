@@ -40,9 +40,8 @@ export async function readSecrets(
 }
 
 async function read(key: string, path: string): Promise<string> {
-  try {
-    return decodeTextFile(await readFile(path))
-  } catch (error) {
-    throw badConfig(`${key}: cannot read ${path} (${(error as NodeJS.ErrnoException).code})`)
-  }
+  const bytes = await readFile(path).catch(({ code }: NodeJS.ErrnoException) => {
+    throw badConfig(`${key}: cannot read ${path} (${code})`)
+  })
+  return decodeTextFile(bytes, `${key}: ${path}`, badConfig)
 }

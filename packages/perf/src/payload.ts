@@ -1,7 +1,7 @@
 /** Generates or loads the load generator's record values, and packs them into batches. */
 import { readFileSync } from 'node:fs'
 import { BATCH_OVERHEAD, type Compression } from '@trimaran/protocol'
-import { encodingFromBom, decodeTextFile } from '@trimaran/common/text-file'
+import { removeByteOrderMark } from '@trimaran/common/text-file'
 import { ClientError } from '@trimaran/client'
 import { PreparedBatch } from './prepared-batch.ts'
 
@@ -41,13 +41,12 @@ export function payloads(options: PayloadOptions): readonly Buffer[] {
 }
 
 /**
- * Converts a file with a byte-order mark to UTF-8, and normalizes line endings. Other bytes are
- * unchanged, since values may be binary.
+ * Removes a byte order mark, and normalizes line endings. Other bytes are unchanged, since values
+ * may be binary.
  */
 function normalizeContent(file: string, isLineDelimited: boolean): Buffer {
-  const stored = readFileSync(file)
-  const hasByteOrderMark = encodingFromBom(stored) !== 'utf-8' || stored.indexOf('\uFEFF') === 0
-  const bytes = hasByteOrderMark ? Buffer.from(decodeTextFile(stored)) : stored
+  const badOption = (message: string): Error => new ClientError(message, { kind: 'badOption' })
+  const bytes = removeByteOrderMark(readFileSync(file), file, badOption)
   if (!isLineDelimited) return bytes
   return Buffer.from(
     bytes.toString('latin1', 0, 2 * payloadBytesMax).replaceAll('\r', '\n'),

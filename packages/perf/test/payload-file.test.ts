@@ -15,10 +15,14 @@ function valuesOf(content: Buffer): readonly Buffer[] {
 
 test.each([
   ['a byte-order mark', Buffer.from('\uFEFFä\nb\n')],
-  ['UTF-16 and CR LF', Buffer.from('\uFEFFä\r\nb\r\n', 'utf16le')],
+  ['CR LF', Buffer.from('ä\r\nb\r\n')],
   ['CR alone', Buffer.from('ä\rb')],
 ])('a payload file with %s gives its lines', (_, content) => {
   expect(valuesOf(content).map(String)).toEqual(['ä', 'b'])
+})
+
+test('a payload file in UTF-16 is rejected', () => {
+  expect(() => valuesOf(Buffer.from('\uFEFFa\n', 'utf16le'))).toThrow('values.txt is not UTF-8')
 })
 
 test('binary bytes in a payload file are preserved', () => {

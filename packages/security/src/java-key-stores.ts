@@ -66,7 +66,9 @@ function detectFormat(
   if (magic.startsWith('cececece'))
     throw configError(source, `${name} is a JCEKS file; ${conversionHint}`)
   if (bytes.length === 0) throw configError(source, `${name} is empty; copy it again`)
-  const hint = "to convert a DER certificate to PEM, use 'openssl x509 -inform DER'"
+  const hint =
+    "to convert a DER certificate to PEM, use 'openssl x509 -inform DER', " +
+    'and save a UTF-16 file as UTF-8'
   throw configError(source, `${name} is not a PEM, PKCS12 or JKS file; ${hint}`)
 }
 

@@ -2,10 +2,10 @@
  * Loads the key store and trust store that Kafka's `ssl.*` configs name, from files or inline PEM.
  */
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto'
-import { decodeTextFile } from '@trimaran/common/text-file'
 import { openJavaStore } from './java-key-stores.ts'
 import { parsePemBlocks } from './pem.ts'
 import { configError, nonBlank, type Setting, type Settings } from './settings.ts'
+import { decodePemFile } from './store-files.ts'
 
 export interface KeyStore {
   /** The setting that contains the file path or the inline PEM text. */
@@ -112,7 +112,7 @@ async function loadFile(
 ): Promise<KeyStore> {
   const bytes = await reader.read(source)
   const origin = { source, name: source.value }
-  const text = decodeTextFile(bytes)
+  const text = decodePemFile(bytes, source.value, message => configError(source, message))
   if (text.includes('-----BEGIN ')) {
     const { store, key } = passwords
     const decryptsKey = key === undefined && text.includes('ENCRYPTED')

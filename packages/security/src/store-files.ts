@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto'
 import { readFile, realpath, stat } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { printable } from '@trimaran/common/printable'
-import { decodeTextFile } from '@trimaran/common/text-file'
+import { removeByteOrderMark } from '@trimaran/common/text-file'
 import { configError, type Setting } from './settings.ts'
 
 /** The maximum size of a key store or trust store. A bundle of all public CAs is about 250 kB. */
@@ -69,9 +69,21 @@ async function readKubernetesTlsSecret(location: Setting): Promise<Buffer | null
   const siblingPath = join(dirname(key), 'tls.crt')
   const certificate = await realpath(siblingPath).catch(() => join(location.value, 'tls.crt'))
   const read = (value: string): Promise<string> =>
-    readStoreFile({ ...location, value }).then(decodeTextFile)
-  return Buffer.from(`${await read(key)}\n${await read(certificate)}`)
+    readStoreFile({ ...location, value }).then(bytes =>
+      decodePemFile(bytes, value, message => configError(location, message)),
+    )
+  return Buffer.from(`${await read(key)}\n${await read(certificate)}`, 'latin1')
 }
+
+/**
+ * PEM blocks are ASCII. The text between them is ignored, so it may be in any encoding that extends
+ * ASCII (RFC 7468, section 2). Decoding as Latin-1 keeps every byte.
+ */
+export const decodePemFile = (
+  bytes: Buffer,
+  path: string,
+  toError: (message: string) => Error,
+): string => removeByteOrderMark(bytes, path, toError).toString('latin1')
 
 export const computeDigest = (bytes: Uint8Array): string =>
   createHash('sha256').update(bytes).digest('hex')

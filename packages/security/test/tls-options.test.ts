@@ -130,13 +130,17 @@ test('PEM text truncated within a block is never accepted', () => {
   expect(fc.check(property, { seed: 37 }).counterexample).toBeNull()
 })
 
-test('a PEM file may be in UTF-16 of either byte order', async () => {
-  const utf16 = text => Buffer.from(`\uFEFF${text.replaceAll('\n', '\r\n')}`, 'utf16le')
+test('a PEM file may have a byte order mark, CRLF, and any text between its blocks', async () => {
   const { options } = await load({
-    'ssl.keystore.location': file(utf16(own.key + own.certificate)),
-    'ssl.truststore.location': file(utf16(root.certificate).swap16()),
+    'ssl.keystore.location': file(`\uFEFF${own.key}${own.certificate}`.replaceAll('\n', '\r\n')),
+    'ssl.truststore.location': file(Buffer.from(`friendlyName: é\n${root.certificate}`, 'latin1')),
   })
   expect(options).toMatchObject({ key: own.key, cert: own.certificate, ca: [root.certificate] })
+})
+
+test.each(['\uFEFF', ''])('a PEM file in UTF-16 is rejected (mark %j)', async mark => {
+  const utf16 = Buffer.from(mark + root.certificate, 'utf16le')
+  await expect(load(trusting(utf16))).rejects.toThrow(/ssl\.truststore\.location.*as UTF-8/)
 })
 
 test('a JKS file is detected by its content', async () => {

@@ -1,4 +1,5 @@
-import { encodingFromBom } from '@trimaran/common/text-file'
+import { removeByteOrderMark } from '@trimaran/common/text-file'
+import { UsageError } from '@trimaran/common/tool'
 
 const LF = 10
 const CR = 13
@@ -6,13 +7,13 @@ const byteOrderMark = Buffer.from('\uFEFF')
 
 /**
  * Yields the lines of a stream as bytes. As in Kafka's console producer, lines end with LF, CR LF
- * or CR. UTF-16 is converted to UTF-8, and any other encoding is passed through.
+ * or CR. Lines are not decoded, since they may be binary.
  */
 export async function* readLines(input: AsyncIterable<Uint8Array>): AsyncGenerator<Buffer> {
   /** The chunks of an incomplete line. */
   let partialLine: Buffer[] = []
   let endedWithCr = false
-  for await (const chunk of decodeUnicode(input)) {
+  for await (const chunk of withoutByteOrderMark(input)) {
     let index = endedWithCr && chunk[0] === LF ? 1 : 0
     if (chunk.length > 0) endedWithCr = chunk.at(-1) === CR
     let nextCr = chunk.indexOf(CR, index)
@@ -34,28 +35,20 @@ export async function* readLines(input: AsyncIterable<Uint8Array>): AsyncGenerat
 const joinChunks = (partialLine: readonly Buffer[], end: Buffer): Buffer =>
   partialLine.length === 0 ? end : Buffer.concat([...partialLine, end])
 
-/** Removes a byte-order mark, and converts UTF-16 to UTF-8. */
-async function* decodeUnicode(input: AsyncIterable<Uint8Array>): AsyncGenerator<Buffer> {
+async function* withoutByteOrderMark(input: AsyncIterable<Uint8Array>): AsyncGenerator<Buffer> {
   let start: Buffer | null = Buffer.alloc(0)
-  let decoder: InstanceType<typeof TextDecoder> | null = null
   for await (const bytes of input) {
-    let chunk = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
-    if (start !== null) {
-      chunk = Buffer.concat([start, chunk])
-      // A pipe may deliver the three-byte BOM one byte at a time.
-      if (chunk.length < byteOrderMark.length && mayStartByteOrderMark(chunk)) {
-        start = chunk
-        continue
-      }
-      start = null
-      const encoding = encodingFromBom(chunk)
-      if (encoding !== 'utf-8') decoder = new TextDecoder(encoding)
-      else if (chunk.indexOf(byteOrderMark) === 0) chunk = chunk.subarray(byteOrderMark.length)
+    if (start === null) {
+      yield Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
+      continue
     }
-    yield decoder === null ? chunk : Buffer.from(decoder.decode(chunk, { stream: true }))
+    start = Buffer.concat([start, bytes])
+    // A pipe may deliver the mark one byte at a time.
+    if (start.length < byteOrderMark.length && mayStartByteOrderMark(start)) continue
+    yield removeByteOrderMark(start, 'The input', message => new UsageError(message))
+    start = null
   }
   if (start !== null) yield start
-  if (decoder !== null) yield Buffer.from(decoder.decode())
 }
 
 /** Returns true if these bytes could be the start of a byte-order mark. */

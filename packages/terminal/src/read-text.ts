@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs'
 import { UsageError } from '@trimaran/common/tool'
 import { decodeTextFile } from '@trimaran/common/text-file'
 
-/** Reads a user-specified text file, detecting its encoding from the byte-order mark. */
+/** Reads a user-specified text file, which must be UTF-8. */
 export function readText(file: string): string {
   try {
     return decodeTextFile(readFileSync(file))

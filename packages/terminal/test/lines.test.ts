@@ -27,13 +27,14 @@ describe('the lines of a pipe', () => {
     expect(await read(Buffer.alloc(0))).toEqual([])
   })
 
-  test('have no byte-order mark, and UTF-16 is converted to UTF-8', async () => {
-    const text = 'clé:größe\nk2:v2\n'
-    const expected = ['clé:größe', 'k2:v2'].map(asLatin1)
-    expect(await read(Buffer.from(`\uFEFF${text}`))).toEqual(expected)
-    const utf16 = Buffer.from(`\uFEFF${text}`, 'utf16le')
-    expect(await read(utf16)).toEqual(expected)
-    expect(await read(utf16.swap16(), () => 3)).toEqual(expected)
+  test('have no byte order mark', async () => {
+    expect(await read(Buffer.from('\uFEFFclé\nk2\n'))).toEqual(['clé', 'k2'].map(asLatin1))
+  })
+
+  test('are rejected if they start with the byte order mark of UTF-16', async () => {
+    const utf16 = Buffer.from('\uFEFFa\nb\n', 'utf16le')
+    await expect(read(utf16)).rejects.toThrow('The input is not UTF-8 text')
+    await expect(read(utf16.swap16(), () => 1)).rejects.toThrow('The input is not UTF-8 text')
   })
 
   test('keep the bytes of every other encoding', async () => {

@@ -41,7 +41,7 @@ let cluster: LocalCluster
 
 beforeAll(async () => {
   for (const [name, text] of Object.entries(files))
-    writeFileSync(join(directory, name), `\ufeff${text.replaceAll('\n', '\r\n')}`, 'utf16le')
+    writeFileSync(join(directory, name), `\ufeff${text.replaceAll('\n', '\r\n')}`)
   cluster = await startCluster({ nodes: 1, registry: true, config: { 'num.partitions': 3 } })
 })
 afterAll(async () => {

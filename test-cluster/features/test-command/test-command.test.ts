@@ -15,11 +15,11 @@ const start = (...args: string[]) => startTrimaran(['test', ...args], { cwd })
 const run = (...args: string[]) => start(...args).ended
 const service = (kind: string, version: string) => ['--', 'node', 'service.ts', kind, version]
 
-/** Saves a changed spec as Windows PowerShell would. */
+/** Saves a changed spec with a byte order mark and CRLF, as Windows PowerShell would. */
 function variant(kind: string, edit: (text: string) => string): string {
   const file = join(mkdtempSync(join(scratch, 'spec')), 'spec.yaml')
   const text = edit(readFileSync(join(cwd, `${kind}.yaml`), 'utf8'))
-  writeFileSync(file, `\ufeff${text.replaceAll('\n', '\r\n')}`, 'utf16le')
+  writeFileSync(file, `\ufeff${text.replaceAll('\n', '\r\n')}`)
   return file
 }
 
@@ -172,7 +172,7 @@ describe.concurrent('trimaran test', { timeout: 180_000 }, () => {
   test('--junit does not overwrite a spec', async () => {
     const spec = variant('api', text => text)
     expect((await run('api.yaml', '--junit', spec, '--', 'node')).code).toBe(2)
-    expect(readFileSync(spec, 'utf16le')).toContain('guarantee')
+    expect(readFileSync(spec, 'utf8')).toContain('guarantee')
   })
 
   test('Ctrl-C leaves a report, but no process or directory', async ({ expect }) => {

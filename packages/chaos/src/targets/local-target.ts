@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { postToNode } from '@trimaran/local-cluster/processes/node-control'
 import { decodeTextFile } from '@trimaran/common/text-file'
@@ -205,11 +205,9 @@ export class LocalTarget implements Target {
 
 /** Returns true if the node's config file enables the key, as `cluster up --override` does. */
 function isEnabledOn(directory: string, node: number, key: string): boolean {
-  try {
-    const settings = readFileSync(join(nodeDirectory(directory, node), 'server.properties'))
-    const lines = decodeTextFile(settings).matchAll(/^\s*([\w.]+)\s*[=:]\s*true\s*$/gm)
-    return [...lines].some(([, name]) => name === key)
-  } catch {
-    return false
-  }
+  const file = join(nodeDirectory(directory, node), 'server.properties')
+  if (!existsSync(file)) return false
+  const text = decodeTextFile(readFileSync(file), file, message => new CliError(message))
+  const lines = text.matchAll(/^\s*([\w.]+)\s*[=:]\s*true\s*$/gm)
+  return [...lines].some(([, name]) => name === key)
 }

@@ -10,7 +10,7 @@ import {
 } from '@trimaran/admin/users'
 import { printable, printableShellQuote } from '@trimaran/common/printable'
 import { decodeTextFile } from '@trimaran/common/text-file'
-import { CliError } from '@trimaran/common/tool'
+import { CliError, UsageError } from '@trimaran/common/tool'
 import { type ScramMechanism, scramMechanisms } from '@trimaran/protocol'
 import { printJson, printLine, printNotice, table } from '@trimaran/terminal/output'
 import { readText } from '@trimaran/terminal/read-text'
@@ -35,7 +35,14 @@ interface SetOptions extends ClientCommandOptions {
 }
 
 async function passwordIn(file: string): Promise<string> {
-  const text = file === '-' ? decodeTextFile(await buffer(process.stdin)) : readText(file)
+  const text =
+    file === '-'
+      ? decodeTextFile(
+          await buffer(process.stdin),
+          'Standard input',
+          message => new UsageError(message),
+        )
+      : readText(file)
   return text.replace(/[\r\n]+$/, '')
 }
 

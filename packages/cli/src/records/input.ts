@@ -2,6 +2,7 @@
 import type { OutgoingRecord } from '@trimaran/client'
 import { CliError, UsageError } from '@trimaran/common/tool'
 import { readLines } from '@trimaran/terminal/lines'
+import { printWarning } from '@trimaran/terminal/output'
 import { decodeInput, quoteForMessage, type EncodingOptions } from '@trimaran/client/encodings'
 import { parseJsonLine } from './record-json.ts'
 
@@ -56,9 +57,18 @@ export function createInputReader(
   }
   return async function* (input, encode) {
     let lineNumber = 0
+    let hasWarned = false
     for await (const rawRecord of format === 'raw' ? readAll(input) : readLines(input)) {
       lineNumber++
       if (isSkipped(rawRecord)) continue
+      // UTF-16 without a byte order mark cannot be told apart from binary records, which are valid.
+      if (!hasWarned && format !== 'raw' && rawRecord.includes(0)) {
+        hasWarned = true
+        printWarning(
+          `Line ${lineNumber} contains a NUL byte. The input is not converted, so if it is ` +
+            'UTF-16 text, save it as UTF-8.',
+        )
+      }
       let record: InputRecord
       try {
         record = parseInputRecord(rawRecord)

@@ -85,7 +85,7 @@ async function partEncoder(
       `--${part}-message requires a Protobuf schema, but ${label} is ${schemaType}.`,
     )
   const schema = explainFailure(`Cannot use ${label}`, () => parseSchema(schemaType, source))
-  const textOf = options.format === 'raw' ? decodeTextFile : utf8Text
+  const textOf = options.format === 'raw' ? fileText : utf8Text
   return record => {
     const input = record[part]
     if (input === null) return record
@@ -97,6 +97,9 @@ async function partEncoder(
     return { ...record, [part]: writeFrame(id, payload), headers }
   }
 }
+
+const fileText = (bytes: Uint8Array): string =>
+  decodeTextFile(bytes, 'the input', message => new SchemaError(message))
 
 function utf8Text(bytes: Uint8Array): string {
   if (!isUtf8(bytes)) throw new SchemaError('the JSON is not valid UTF-8')

@@ -14,7 +14,7 @@ export interface SchemaFileOptions {
 
 /**
  * The size limit for a schema file. Registries store schemas of up to about 1 MB, but the file can
- * be several times larger if it is UTF-16 or has comments.
+ * be several times larger if it has comments.
  */
 const fileBytesMax = 8_000_000
 
@@ -24,7 +24,7 @@ export async function readSchemaFile(
   options: SchemaFileOptions,
 ): Promise<SchemaContent> {
   const schemaType = schemaTypeOf(file, options.type)
-  const schema = decodeSchemaFile(await readBytes(file))
+  const schema = await readSchemaText(file)
   if (schema.trim() === '') throw new UsageError(`${labelOf(file)} is empty.`)
   if (options.type === undefined && schemaType === 'JSON') requireJsonSchema(file, schema)
   const references: SchemaReference[] = []
@@ -66,7 +66,7 @@ function schemaTypeOf(file: string, option: string | undefined): SchemaType {
   )
 }
 
-async function readBytes(file: string): Promise<Buffer> {
+async function readSchemaText(file: string): Promise<string> {
   const chunks: Buffer[] = []
   let size = 0
   try {
@@ -76,10 +76,10 @@ async function readBytes(file: string): Promise<Buffer> {
       if (size > fileBytesMax) throw new Error(`it is larger than ${fileBytesMax / 1_000_000} MB.`)
       chunks.push(chunk)
     }
+    return decodeSchemaFile(Buffer.concat(chunks))
   } catch (error) {
     throw new UsageError(`${labelOf(file)} cannot be read: ${(error as Error).message}`)
   }
-  return Buffer.concat(chunks)
 }
 
 async function resolveReference(registry: RegistryClient, text: string): Promise<SchemaReference> {

@@ -36,7 +36,7 @@ async function readTokenFile(file: string): Promise<string> {
       `The token file of sasl.oauthbearer.token.endpoint.url cannot be read: ${error.message}`,
     )
   })
-  const text = decodeTextFile(bytes).trim()
+  const text = decodeTextFile(bytes, file, authenticationError).trim()
   if (isBearerToken(text)) return text
   throw authenticationError(`${file} must contain only an access token.`)
 }

@@ -122,7 +122,8 @@ async function readClientLoginModule(
   // The other sections are for a node, which has its own providers.
   const resolve = (reference: string, section: string): string =>
     section === 'KafkaClient' ? providers.resolveJaasReference(path, reference) : reference
-  return parseJaasFile(path, decodeTextFile(bytes), systemProperties, resolve).get(
-    'KafkaClient',
-  )?.[0]
+  const text = decodeTextFile(bytes, path, message =>
+    invalidProperty(`${jaasFileKey} of KAFKA_OPTS`, message),
+  )
+  return parseJaasFile(path, text, systemProperties, resolve).get('KafkaClient')?.[0]
 }

@@ -1,38 +1,47 @@
-/**
- * Detects a text file's encoding from its first bytes. PowerShell's `>` writes UTF-16, and editors
- * may add a byte-order mark.
- */
-export type TextEncoding = 'utf-8' | 'utf-16le' | 'utf-16be'
+/** Text files are UTF-8. Other encodings are rejected, since a wrong guess changes a password. */
 
 /** Every JavaScript runtime has this class, but this package is compiled without runtime types. */
 declare const TextDecoder: new (
   encoding: string,
-  options?: { readonly fatal: boolean },
+  options: { readonly fatal: boolean },
 ) => { decode(bytes: Uint8Array): string }
 
-export function encodingFromBom(start: Uint8Array): TextEncoding {
-  if (start[0] === 0xff && start[1] === 0xfe) return 'utf-16le'
-  if (start[0] === 0xfe && start[1] === 0xff) return 'utf-16be'
-  return 'utf-8'
+type ErrorFactory = (message: string) => Error
+
+/** The message has no final period, because some callers continue the sentence. */
+export const notUtf8Message = (name: string): string =>
+  `${name} is not UTF-8 text. Save it as UTF-8, not as UTF-16 or Windows-1252. In Windows ` +
+  'PowerShell, convert a file with "(Get-Content FILE) | Set-Content -Encoding utf8 FILE"'
+
+/**
+ * Decodes UTF-8, and removes a byte order mark. A caller that keeps the default `name` must add the
+ * file's path to the error.
+ */
+export function decodeTextFile(
+  bytes: Uint8Array,
+  name = 'the file',
+  toError: ErrorFactory = Error,
+): string {
+  // UTF-16 without a byte order mark is often valid UTF-8, but text has no NUL characters.
+  if (bytes.includes(0)) throw toError(notUtf8Message(name))
+  try {
+    return new TextDecoder('utf-8', { fatal: true }).decode(bytes)
+  } catch (error) {
+    const isInvalid = (error as { code?: string }).code === 'ERR_ENCODING_INVALID_ENCODED_DATA'
+    throw isInvalid ? toError(notUtf8Message(name)) : error
+  }
 }
 
 /**
- * Text has no NUL characters, so a zero byte in the first two means UTF-16 without a byte-order
- * mark.
+ * Removes UTF-8's byte order mark from input that is not decoded, such as records. UTF-16's mark is
+ * rejected, because such input cannot be split at ASCII delimiters.
  */
-export function detectEncoding(bytes: Uint8Array): TextEncoding {
-  const [first, second] = bytes
-  if (first !== 0 && second === 0) return 'utf-16le'
-  return first === 0 && second !== 0 ? 'utf-16be' : encodingFromBom(bytes)
-}
-
-/** Decodes a text file and strips its byte-order mark. Invalid UTF-8 is read as Windows-1252. */
-export function decodeTextFile(bytes: Uint8Array): string {
-  const encoding = detectEncoding(bytes)
-  if (encoding !== 'utf-8') return new TextDecoder(encoding).decode(bytes)
-  try {
-    return new TextDecoder(encoding, { fatal: true }).decode(bytes)
-  } catch {
-    return new TextDecoder('windows-1252').decode(bytes)
-  }
+export function removeByteOrderMark<Bytes extends Uint8Array>(
+  bytes: Bytes,
+  name: string,
+  toError: ErrorFactory,
+): Bytes {
+  const startsWith = (...mark: number[]): boolean => mark.every((byte, at) => bytes[at] === byte)
+  if (startsWith(0xff, 0xfe) || startsWith(0xfe, 0xff)) throw toError(notUtf8Message(name))
+  return startsWith(0xef, 0xbb, 0xbf) ? (bytes.subarray(3) as Bytes) : bytes
 }

@@ -34,11 +34,13 @@ export async function loadFromDirectory(directory: string, name: string): Promis
   return { ...schema, message }
 }
 
+const schemaError = (message: string): Error => new SchemaError(message)
+
 async function loadFile(directory: string, file: string): Promise<Schema> {
   const bytes = await readSchemaFile(directory, file)
   if (/\.(?:desc|binpb)$/.test(file))
     return { format: 'protobuf', files: parseDescriptorSet(bytes) }
-  const text = decodeTextFile(bytes)
+  const text = decodeTextFile(bytes, file, schemaError)
   return file.endsWith('.avsc')
     ? parseRecordSchema('AVRO', text, [])
     : parseRecordSchema('PROTOBUF', text, await readImports(directory, file, text))
@@ -71,7 +73,7 @@ async function readImports(
       if (seen.has(name) || !existsSync(join(directory, name))) continue
       if (seen.add(name).size > referencesMax)
         throw new SchemaError(`${mainFile} has more than ${referencesMax} imports`)
-      const text = decodeTextFile(await readSchemaFile(directory, name))
+      const text = decodeTextFile(await readSchemaFile(directory, name), name, schemaError)
       await visit(name, text)
       imports.push({ name, text })
     }

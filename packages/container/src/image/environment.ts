@@ -106,7 +106,7 @@ function readCredentials(
 
 function readVariableFile(name: string, path: string): string {
   try {
-    return decodeTextFile(readFileSync(path)).trim()
+    return decodeTextFile(readFileSync(path), path).trim()
   } catch (error) {
     throw new CliError(`The file in ${name} cannot be read: ${(error as Error).message}`)
   }

@@ -1,12 +1,13 @@
 import { randomUUID } from 'node:crypto'
-import { mkdtempSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { ClusterClient } from '@trimaran/client'
 import { runProduce, type ProduceOptions, type ProduceReport } from '@trimaran/perf'
-import { UsageError } from '@trimaran/common/tool'
+import { removeByteOrderMark } from '@trimaran/common/text-file'
+import { CliError, UsageError } from '@trimaran/common/tool'
 import { isProducerProperty, producerProperties } from '@trimaran/perf/producer-properties'
-import { resolveScriptCluster, clusterOptions, readText, waitForBroker } from '../cluster.ts'
+import { resolveScriptCluster, clusterOptions, waitForBroker } from '../cluster.ts'
 import { flag, noEffect, repeatable, single, type ScriptOptions } from '../options.ts'
 import type { Script, ScriptContext } from '../script.ts'
 import { reportAtInterval, printMetrics, runUntilStopSignal } from './perf-test-helpers.ts'
@@ -182,8 +183,7 @@ function parsePayloadOptions(options: ScriptOptions): Payload {
     const rawDelimiter = options.value('payload-delimiter') ?? '\n'
     const payloadDelimiter = rawDelimiter.replaceAll('\\n', '\n').replaceAll('\\t', '\t')
     process.stdout.write(`Reading payloads from: ${resolve(file)}\n`)
-    // The load generator leaves out empty values.
-    const count = readText(file).split(payloadDelimiter).filter(Boolean).length
+    const count = countPayloads(file, payloadDelimiter)
     process.stdout.write(`Number of records read: ${count}\n`)
     return { options: { payloadFile: file, payloadDelimiter }, remove: () => {} }
   }
@@ -192,6 +192,16 @@ function parsePayloadOptions(options: ScriptOptions): Payload {
   const count = Math.min(Number(options.require('num-records')), monotonicMax)
   writeFileSync(payloadFile, Array.from({ length: count }, (_, index) => index).join('\n'))
   return { options: { payloadFile }, remove: () => removePathSync(directory, { recursive: true }) }
+}
+
+/** Values may be binary, so the file is not decoded. The load generator leaves out empty values. */
+function countPayloads(file: string, delimiter: string): number {
+  try {
+    const content = removeByteOrderMark(readFileSync(file), 'the file', Error).toString('latin1')
+    return content.split(Buffer.from(delimiter).toString('latin1')).filter(Boolean).length
+  } catch (error) {
+    throw new CliError(`${file} cannot be read: ${(error as Error).message}`)
+  }
 }
 
 function printReport(report: ProduceReport, isSteady: boolean): void {

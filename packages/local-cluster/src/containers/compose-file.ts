@@ -1,6 +1,5 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { delimiter, dirname, join, resolve } from 'node:path'
-import { decodeTextFile } from '@trimaran/common/text-file'
 
 const fileNames = ['compose.yaml', 'compose.yml', 'docker-compose.yaml', 'docker-compose.yml']
 
@@ -19,7 +18,9 @@ export function composeDirectory(from = process.cwd()): string | null {
 
 function mentionsTrimaran(file: string): boolean {
   try {
-    return decodeTextFile(readFileSync(file)).includes('trimaran')
+    // The file belongs to Compose, which also reads UTF-16, so search it without decoding it.
+    const bytes = readFileSync(file)
+    return bytes.includes('trimaran') || bytes.includes(Buffer.from('trimaran', 'utf16le'))
   } catch {
     // Compose cannot have started anything from an unreadable file.
     return false

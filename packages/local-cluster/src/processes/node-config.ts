@@ -210,9 +210,10 @@ export async function requireUsableConfig(
 ): Promise<void> {
   const { loadConfig } = await import('@trimaran/config/server-config')
   const file = configFile(directory, id)
+  const text = readTextIfExists(file) ?? ''
   try {
     loadConfig({
-      file: readTextIfExists(file) ?? '',
+      file: text,
       environment: { CLUSTER_ID: state.clusterId },
       providerEnvironment: shellEnvironment(),
     })
@@ -222,11 +223,13 @@ export async function requireUsableConfig(
   }
 }
 
+/** A file that cannot be read must not count as missing, or its edits would be overwritten. */
 function readTextIfExists(file: string): string | undefined {
   try {
     return decodeTextFile(readFileSync(file))
-  } catch {
-    return undefined
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined
+    throw new CliError(`${file} cannot be read: ${(error as Error).message}`)
   }
 }
 

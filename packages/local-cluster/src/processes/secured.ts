@@ -3,6 +3,7 @@ import { existsSync, lstatSync, readFileSync } from 'node:fs'
 import { basename, join, resolve } from 'node:path'
 import { CliError, UsageError } from '@trimaran/common/tool'
 import { aclCodeName, aclOperations, resourceTypes } from '@trimaran/protocol'
+import { decodeTextFile } from '@trimaran/common/text-file'
 import { parseProperties } from '@trimaran/config/properties-file'
 import { trySymlink } from '@trimaran/runtime/platform/links'
 import { removePathSync } from '@trimaran/runtime/platform/busy-files'
@@ -58,13 +59,15 @@ export function prepareSecurity(
     createSecrets(secrets, defaultUserNames)
   }
   if (!exists(clientPropertiesFile(directory))) createClientProperties(directory)
+  const usersFile = join(secrets, secretFiles.users)
+  const users = decodeTextFile(readFileSync(usersFile), usersFile, text => new UsageError(text))
   return new Map([
     ...Object.entries(securedSettings(defaultAuthentication.protocol)),
     ['sasl.enabled.mechanisms', defaultAuthentication.mechanism],
     ['ssl.keystore.location', join(secrets, secretFiles.node)],
     ['ssl.truststore.location', join(secrets, secretFiles.authority)],
     ['initial.acls', initialAcls()],
-    ...parseProperties(readFileSync(join(secrets, secretFiles.users), 'utf8')),
+    ...parseProperties(users),
   ])
 }
 

@@ -90,7 +90,7 @@ const pidFile = (directory: string, id: number): string =>
 export function readState(directory: string): LocalClusterState | null {
   const file = stateFile(directory)
   if (!existsSync(file)) return null
-  const text = decodeTextFile(readFileSync(file))
+  const text = decodeTextFile(readFileSync(file), file, message => new UsageError(message))
   try {
     return JSON.parse(text) as LocalClusterState
   } catch (error) {

@@ -5,7 +5,6 @@
 import { spawn } from 'node:child_process'
 import { authenticationError } from '@trimaran/client/errors'
 import { isBearerToken } from '@trimaran/client/sasl/oauth-bearer'
-import { decodeTextFile } from '@trimaran/common/text-file'
 import { killProcessGroup, ownProcessGroup } from '@trimaran/runtime/platform/subprocesses'
 
 /** Allows for a cloud CLI that starts slowly and then assumes a role. */
@@ -51,8 +50,9 @@ export function runTokenCommand(command: string, timeoutMs = defaultTimeoutMs): 
     child.on('error', ({ code }: NodeJS.ErrnoException) => fail(`could not be started (${code})`))
     child.on('close', (code, signal) => {
       if (code !== 0) return fail(`failed with ${signal ?? `exit code ${code}`}`)
-      const token = decodeTextFile(output).trim()
-      if (!isBearerToken(token)) return fail('must print only a token')
+      // A token is ASCII, so the next check also rejects every other encoding.
+      const token = output.toString().trim()
+      if (!isBearerToken(token)) return fail('must print only a token, in ASCII')
       clearTimeout(timer)
       resolve(token)
     })
