@@ -5,7 +5,7 @@ export { parseProperties }
 
 /** Like `parseProperties`, but throws BAD_CONFIG if a duplicate key would drop a DENY rule. */
 export function parseServerProperties(text: string): Map<string, string> {
-  const properties = parseProperties(text)
+  const properties = parseProperties(text, 'the configuration file')
   for (const [key, value] of propertyEntries(text)) {
     if (key === 'initial.acls' && /\bdeny\b/i.test(value) && value.trim() !== properties.get(key)) {
       throw badConfig(

@@ -27,9 +27,16 @@ describe('a properties file', () => {
     ['a\\ key=b', 'a key', 'b'],
     ['a=\\u00e9t\\u00e9', 'a', 'été'],
     ['a=1\r\na=2', 'a', '2'],
+    ['\u00a0 a\u00a0=\u00a0b', 'a', 'b'],
     ['listeners=PLAINTEXT://:9092', 'listeners', 'PLAINTEXT://:9092'],
   ])('%j', (text, key, value) => {
     expect(parseProperties(text).get(key)).toBe(value)
+  })
+
+  test('an invalid Unicode escape is rejected as in Java, without quoting the value', () => {
+    expect(() => parseProperties('# C:\\users\na=\\\\u\nb=pass\\under', 'f')).toThrow(
+      /^f, line 3: \\u must be followed by four hexadecimal digits; write a literal backslash as ..$/,
+    )
   })
 
   test('comments and blank lines are ignored', () => {

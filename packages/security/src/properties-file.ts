@@ -1,61 +1,47 @@
+/** Reads the syntax of `java.util.Properties`. */
+import { ClusterError } from '@trimaran/common'
+import { Properties } from 'properties-file/parser'
+import { unescapeContent } from 'properties-file/unescape'
+
+/** Values are trimmed, as in Kafka's ConfigDef. A key that is given twice has its last value. */
+export const parseProperties = (text: string, name?: string): Map<string, string> =>
+  new Map(propertyEntries(text, name).map(([key, value]) => [key, value.trim()]))
+
 /**
- * Parses the Java .properties syntax: `#` and `!` comments, `=`, `:` or blanks between key and
- * value, `\` continues a line and escapes, `\uXXXX`. Values are trimmed, as Kafka's ConfigDef does.
- * A key that is given twice has its last value.
+ * Returns the entries in order, including duplicate keys and trailing whitespace. Throws BAD_CONFIG
+ * with `name` if an escape is invalid.
  */
-export const parseProperties = (text: string): Map<string, string> =>
-  new Map(propertyEntries(text).map(([key, value]) => [key, value.trim()]))
-
-/** Returns the entries in order, including duplicate keys and trailing whitespace. */
-export const propertyEntries = (text: string): (readonly [key: string, value: string])[] =>
-  logicalLines(text)
-    .map(splitLine)
-    .filter(([key]) => key !== '')
-    .map(([key, value]) => [unescape(key), unescape(value)])
-
-function logicalLines(text: string): readonly string[] {
-  const lines: string[] = []
-  let continued: string | null = null
-  for (const natural of text.split(/\r\n|\r|\n/)) {
-    const stripped = natural.trimStart()
-    if (
-      continued === null &&
-      (stripped === '' || stripped.startsWith('#') || stripped.startsWith('!'))
+export function propertyEntries(
+  text: string,
+  name = 'the properties file',
+): (readonly [key: string, value: string])[] {
+  // Text from a web page is often indented with no-break spaces. Java makes them part of the key,
+  // which would silently disable the setting.
+  const lines = text.split(/\r\n|\r|\n/).map(line => line.trimStart())
+  try {
+    return new Properties(lines.join('\n'))
+      .getProperties()
+      .map(({ key, value }) => [key.trim(), value] as const)
+      .filter(([key]) => key !== '')
+  } catch {
+    // This is the parser's only error. Its message quotes the value, which may be a password.
+    const line = lines.findIndex(each => !/^[#!]/.test(each) && hasInvalidEscape(each)) + 1
+    throw new ClusterError(
+      'BAD_CONFIG',
+      `${name}${line === 0 ? '' : `, line ${line}`}: \\u must be followed by four hexadecimal ` +
+        'digits; write a literal backslash as \\\\',
     )
-      continue
-    const line: string = (continued ?? '') + stripped
-    // An odd number of backslashes at the end: the last one continues the line, the pairs before it
-    // are escapes.
-    const backslashes = /\\*$/.exec(line)?.[0].length ?? 0
-    if (backslashes % 2 === 1) continued = line.slice(0, -1)
-    else {
-      lines.push(line)
-      continued = null
-    }
   }
-  if (continued !== null && continued !== '') lines.push(continued)
-  return lines
 }
 
-function splitLine(line: string): readonly [key: string, value: string] {
-  let end = 0
-  while (end < line.length && !/[=:\s]/.test(line.charAt(end)))
-    end += line.charAt(end) === '\\' ? 2 : 1
-  const rest = line.slice(end)
-  return [line.slice(0, end), rest.replace(/^\s*[=:]?\s*/, '')]
-}
+/** Matches an escaped backslash, or the backslash of a `\u` that lacks its four digits. */
+const invalidEscape = /(\\\\)|\\(?=u(?![\da-fA-F]{4}))/g
+const dropInvalidEscapes = (text: string): string => text.replaceAll(invalidEscape, '$1')
+const hasInvalidEscape = (text: string): boolean => dropInvalidEscapes(text) !== text
 
-const escapes: Readonly<Record<string, string>> = { t: '\t', n: '\n', r: '\r', f: '\f' }
-
-const unescape = (text: string): string =>
-  text.replaceAll(
-    /\\(?:u(?<hex>[0-9a-fA-F]{4})|(?<other>[\s\S]))/g,
-    (_all, hex?: string, other?: string) =>
-      hex === undefined
-        ? (escapes[other ?? ''] ?? other ?? '')
-        : String.fromCharCode(Number.parseInt(hex, 16)),
-  )
-
-/** Reads one value in the properties syntax. An unescaped line break is part of the value. */
+/**
+ * Reads one value in the properties syntax. An unescaped line break is part of the value. An
+ * invalid `\u` is read as `u`, because a local cluster may have stored such an override.
+ */
 export const parseValue = (text: string): string =>
-  unescape(text.replaceAll(/(\\\\)|\\\r?\n[ \t]*/g, '$1'))
+  unescapeContent(dropInvalidEscapes(text.replaceAll(/(\\\\)|\\\r?\n[ \t]*/g, '$1')))

@@ -57,7 +57,7 @@ function readProperties(file: string): ClientProperties {
   // Resolve config provider references such as `${env:NAME}`, except in security properties. Those
   // are resolved on use, so that a saved context never stores a resolved secret.
   return resolveClientProperties(
-    parseProperties(escaped),
+    parseProperties(escaped, file),
     key => !isSecurityOrRegistryProperty(key) && !key.startsWith('listener.name.'),
   )
 }

@@ -115,7 +115,7 @@ function parseConfigChanges(options: ScriptOptions): ConfigChange[] {
   atMostOneOf(options, ['add-config', 'add-config-file'])
   const file = options.value('add-config-file')
   const settings = [
-    ...(file === undefined ? [] : parseProperties(readText(file))),
+    ...(file === undefined ? [] : parseProperties(readText(file), file)),
     ...parseConfigList(options.value('add-config')),
   ]
   const removed = options.all('delete-config').flatMap(text => text.split(','))

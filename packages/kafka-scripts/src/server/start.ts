@@ -62,7 +62,7 @@ export const serverStart: Script = {
       )
     // Read the file before a daemon starts: an error belongs at the terminal, not in the daemon's
     // log.
-    const inFile = parseProperties(readText(file))
+    const inFile = parseProperties(readText(file), file)
     const overrides = Object.fromEntries(parseOverrides(options.all('override')))
     const properties = new StaticConfigResolver(
       new Map([...inFile, ...Object.entries(overrides)]),
