@@ -143,6 +143,8 @@ describe('a file of offsets', () => {
     'a,0,1200\ra,1,3',
     '"a","0","1200"\n\n a , 1 , 3 ',
     'a;0;1200\na;1;3\n',
+    '"a";"0";"1200"\r\n "a" ;1;3\n',
+    '"a"\t"0"\t"1200"\n"a"\t1\t3\n',
     'Topic\tPartition\tOffset\na\t0\t1200\na\t1\t3\n',
   ])('is read as it was saved: %j', text => {
     expect(parseOffsetsFile(text, 'f')).toEqual([
@@ -158,6 +160,8 @@ describe('a file of offsets', () => {
       'f, line 2: "a,0,1,200" is not topic,partition,offset (the format of line 1).',
     ],
     ['a,0,1,200\ra,1,3', 'f, line 2: "a,1,3" is not group,topic,partition,offset'],
+    ['a,0,1\n"a,1,2', 'f, line 2: a quote is misplaced or not closed'],
+    ['a\t0\t1\na\t\t2', 'f, line 2: the partition "" is not an integer'],
     ['a;0;1.2E+3', 'the offset "1.2E+3" is not an integer'],
     ['a,0,1\n\na,0,2', 'f, line 3: a-0 already appears in line 1.'],
   ])('is rejected entirely: %j', (text, message) => {

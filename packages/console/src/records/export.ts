@@ -5,6 +5,7 @@
 import { formatJsonLine } from '@trimaran/client/record-line'
 import { printableLines } from '@trimaran/common/printable'
 import { formatNumber, formatSize } from '@trimaran/diagnostics/format'
+import { stringify } from 'csv-stringify/sync'
 import { integer, oneOf, optional, type Input } from '../input.ts'
 import { HttpError } from '../http-error.ts'
 import type { RequestContext } from '../route.ts'
@@ -116,14 +117,20 @@ function remainingRange(input: Input<typeof exportFields>): Input<typeof rangeFi
 
 /**
  * Prevents CSV injection: spreadsheets evaluate a cell that starts with one of these, even after
- * whitespace, unless it is prefixed with an apostrophe.
+ * whitespace, unless it is prefixed with an apostrophe. The library's `escape_formulas` checks only
+ * the first character.
  */
 const formulaStart = /^(?:[\t\r\n]|\s*[=+\-@＝＋－＠])/
 
-export const csvField = (text: string): string =>
-  `"${formulaStart.test(text) ? "'" : ''}${printableLines(text).replaceAll('"', '""')}"`
+const escapeCell = (text: string): string =>
+  `${formulaStart.test(text) ? "'" : ''}${printableLines(text)}`
 
-const csvLine = (fields: readonly string[]): string => `${fields.map(csvField).join(',')}\r\n`
+export const csvLine = (fields: readonly string[]): string =>
+  stringify([fields.map(escapeCell)], {
+    quoted: true,
+    quoted_empty: true,
+    record_delimiter: '\r\n',
+  })
 
 const formatCsvHeader = (columns: readonly Column[]): string =>
   csvLine([

@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { Content } from '../../src/records/content.ts'
 import { compareNumerals } from '@trimaran/schema/raw-numbers'
-import { csvField } from '../../src/records/export.ts'
+import { csvLine } from '../../src/records/export.ts'
 import { FilterError, parseFilter, pathText } from '../../src/records/filter-parser.ts'
 import { formatCell, collectColumns, compileFilter } from '../../src/records/filter.ts'
 import { buildExcerpt } from '../../src/records/rows.ts'
@@ -169,7 +169,7 @@ test('a list carries 1 KiB of a value, and JSON that is too deep or too large is
 
 test('a CSV field is quoted, cannot start a formula and contains no escape sequence', () => {
   const fields = ['=1+1', '+a', '-a', '@a', '\ta', '\ra', ' =a', 'a"b\nc', '\x1b[31m\u202e']
-  expect(fields.map(csvField)).toEqual([
+  expect(fields.map(field => csvLine([field]).trimEnd())).toEqual([
     `"'=1+1"`,
     `"'+a"`,
     `"'-a"`,
@@ -180,4 +180,5 @@ test('a CSV field is quoted, cannot start a formula and contains no escape seque
     '"a""b\nc"',
     '"\\x1b[31m\\u202e"',
   ])
+  expect(csvLine(['', 'a,b'])).toBe('"","a,b"\r\n')
 })

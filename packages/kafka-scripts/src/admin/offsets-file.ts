@@ -1,6 +1,8 @@
 /** The CSV file that `kafka-consumer-groups --export` writes and `--from-file` reads. */
 import type { AssignedPartition } from '@trimaran/client'
 import { UsageError } from '@trimaran/common/tool'
+import { CsvError, parse } from 'csv-parse/sync'
+import { stringify } from 'csv-stringify/sync'
 
 export interface OffsetFileEntry extends AssignedPartition {
   /** Null in a single-group file, which has no group column. */
@@ -8,11 +10,9 @@ export interface OffsetFileEntry extends AssignedPartition {
   readonly offset: number
 }
 
-/** Formats a CSV line without a line terminator. */
+/** Formats a CSV line without a line terminator. It quotes what `parseCsv` would split or trim. */
 export const csvLine = (fields: readonly string[]): string =>
-  fields
-    .map(field => (/[",;\t\r\n]|^\s|\s$/.test(field) ? `"${field.replaceAll('"', '""')}"` : field))
-    .join(',')
+  stringify([[...fields]], { eof: false, quoted_match: /[;\t\r]|^\s|\s$/ })
 
 interface Row {
   readonly line: number
@@ -32,7 +32,12 @@ const headerRow = /^(?:group,)?topic,partition,(?:new-)?offset$/i
  */
 export function parseOffsetsFile(text: string, file: string): OffsetFileEntry[] {
   const parses = separators.map(separator => parseCsv(text, separator))
-  const all = parses.find(([first]) => (first?.fields.length ?? 0) >= 3) ?? parses[0] ?? []
+  const all = parses.find(hasEnoughFields) ?? parses[0] ?? []
+  if (all instanceof CsvError) {
+    throw new UsageError(
+      `${file}, line ${String(all['lines'])}: a quote is misplaced or not closed. Enclose the whole field in quotes, and double each quote in it.`,
+    )
+  }
   const rows = all.filter(({ fields }, index) => index > 0 || !headerRow.test(fields.join(',')))
   const [first] = rows
   const hasGroups = first?.fields.length === 4
@@ -61,23 +66,27 @@ export function parseOffsetsFile(text: string, file: string): OffsetFileEntry[] 
   })
 }
 
-/** Parses RFC 4180 CSV with any line endings. Empty rows and trailing empty cells are dropped. */
-function parseCsv(text: string, separator: string): Row[] {
-  const cell = new RegExp(
-    `(?: *"((?:[^"]|"")*)" *|([^${separator}\\r\\n]*))(${separator}|\\r\\n?|\\n|$)`,
-    'gy',
-  )
+const hasEnoughFields = (rows: Row[] | CsvError): boolean =>
+  Array.isArray(rows) && (rows[0]?.fields.length ?? 0) >= 3
+
+/** Parses CSV with any line endings. Empty rows and trailing empty cells are dropped. */
+function parseCsv(text: string, delimiter: string): Row[] | CsvError {
   const rows: Row[] = []
-  let fields: string[] = []
-  let line = 1
-  for (const [whole, quoted, plain = '', end] of text.matchAll(cell)) {
-    fields.push(quoted?.replaceAll('""', '"') ?? plain.trim())
-    if (end !== separator) {
-      while (fields.at(-1) === '') fields.pop()
-      if (fields.length > 0) rows.push({ line, fields })
-      fields = []
-    }
-    line += whole.match(/\r\n?|\n/g)?.length ?? 0
+  try {
+    parse(text, {
+      delimiter,
+      record_delimiter: ['\r\n', '\n', '\r'],
+      relax_column_count: true,
+      trim: true,
+      on_record(fields, { lines }) {
+        while (fields.at(-1) === '') fields.pop()
+        if (fields.length > 0) rows.push({ line: lines, fields })
+        return null
+      },
+    })
+  } catch (error) {
+    if (error instanceof CsvError) return error
+    throw error
   }
   return rows
 }
