@@ -4,7 +4,7 @@ import { expect, test } from 'vitest'
 import { sharedCluster } from '@trimaran/test-support/cli/fixtures'
 import { command } from '@trimaran/test-support/cli/in-process-cli'
 import { executePlan } from '../src/balance/plan-executor.ts'
-import { listReassignments } from '../src/reassignments.ts'
+import { listReassignments } from '../src/reassignments/reassignments.ts'
 
 const { cluster, client } = await sharedCluster(1)
 const [first] = cluster.brokers

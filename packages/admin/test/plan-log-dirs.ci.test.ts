@@ -7,7 +7,7 @@ import { expect, onTestFinished, test, vi } from 'vitest'
 import { scratchDirectory } from '@trimaran/test-support/cli/fixtures'
 import { command } from '@trimaran/test-support/cli/in-process-cli'
 import { start } from '@trimaran/test-support/testkit/clusters'
-import { resolvePlanLogDirs } from '../src/log-dir-moves.ts'
+import { resolvePlanLogDirs } from '../src/reassignments/log-dir-moves.ts'
 
 const file = join(scratchDirectory(), 'plan.json')
 const cli = `reassign --file ${file}`

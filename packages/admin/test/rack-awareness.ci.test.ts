@@ -1,9 +1,9 @@
 /** Properties that hold for every planner that places replicas. */
 import { planDrain, planRebalance } from '../src/balance/planner.ts'
-import { proposeAssignments } from '../src/reassign-plan.ts'
+import { proposeAssignments } from '../src/reassignments/reassign-plan.ts'
 import { Prng } from '@trimaran/common'
 import { expect, test } from 'vitest'
-import { placePartitions } from '../../controller/src/placement.ts'
+import { placePartitions } from '../../controller/src/topics/placement.ts'
 import { imageOf } from '@trimaran/test-support/controller/broker-image'
 
 /** Racks differ in size, and the current assignment ignores them. */

@@ -11,9 +11,9 @@ import {
   type IncomingResponseOf,
   type Struct,
 } from '@trimaran/protocol'
-import { awaitListing, busyTimeoutMs } from './busy-broker.ts'
-import type { Dial } from './channel.ts'
-import { KafkaConnection, type ConnectOptions } from './connection.ts'
+import { awaitListing, busyTimeoutMs } from './network/busy-broker.ts'
+import type { Dial } from './network/channel.ts'
+import { KafkaConnection, type ConnectOptions } from './network/connection.ts'
 import { withErrorDetails } from './error-details.ts'
 import {
   BadAddressError,
@@ -26,10 +26,10 @@ import {
   RetriableError,
   ClosedOnConnectError,
 } from './errors.ts'
-import { softwareOf } from './handshake.ts'
-import { isForwardedApi, isIsolated } from './isolated-brokers.ts'
+import { softwareOf } from './network/handshake.ts'
+import { isForwardedApi, isIsolated } from './network/isolated-brokers.ts'
 import { formatKafkaError } from './outcome.ts'
-import type { ClientSecurity } from './security.ts'
+import type { ClientSecurity } from './security/security.ts'
 
 /** A Metadata response: brokers, topics, partitions and leaders. */
 export type Metadata = IncomingResponseOf<typeof apis.metadata>
@@ -207,7 +207,7 @@ export class ClusterClient {
       throw new RetriableError(noBrokerReady, true)
     if (closedEarly !== null && !this.#hasResponse && this.#options.dial === undefined) {
       const mismatch = await (
-        await import('./security-mismatch.ts')
+        await import('./security/security-mismatch.ts')
       ).explainClosedOnConnect(...closedEarly)
       if (mismatch !== null) throw mismatch
     }
@@ -397,7 +397,7 @@ export class ClusterClient {
 
   async #throwIfSaslRequired(broker: KafkaConnection): Promise<void> {
     if (this.#hasResponse || this.#isClosed || this.security?.sasl !== undefined) return
-    const { explainClosedOnFirstRequest } = await import('./security-mismatch.ts')
+    const { explainClosedOnFirstRequest } = await import('./security/security-mismatch.ts')
     const mismatch = await explainClosedOnFirstRequest(this.#connectOptions(broker))
     if (mismatch !== null) throw mismatch
   }

@@ -1,5 +1,5 @@
 import { apis } from '@trimaran/protocol'
-import type { KafkaConnection } from './connection.ts'
+import type { KafkaConnection } from './network/connection.ts'
 import type { AssignedPartition } from './partition-name.ts'
 
 export interface ListedOffset extends AssignedPartition {

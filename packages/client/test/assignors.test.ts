@@ -1,6 +1,6 @@
 import { Prng } from '@trimaran/common'
 import { expect, test } from 'vitest'
-import { assign } from '../src/assignors.ts'
+import { assign } from '../src/groups/assignors.ts'
 import { toPartitionName } from '../src/partition-name.ts'
 
 const member = (memberId, topics, owned = []) => ({ memberId, topics, owned })

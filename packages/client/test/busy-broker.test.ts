@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { apis } from '@trimaran/protocol'
 import { standInBroker } from '@trimaran/test-support/client/stand-in-broker'
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest'
-import { awaitListing, awaitResponse, busyTimeoutMs } from '../src/busy-broker.ts'
+import { awaitListing, awaitResponse, busyTimeoutMs } from '../src/network/busy-broker.ts'
 import { ClusterClient } from '../src/cluster-client.ts'
 
 afterEach(() => void vi.useRealTimers())

@@ -1,7 +1,7 @@
 import { concatBytes } from '@trimaran/common'
 import { encodeBatch, type BatchToEncode } from '@trimaran/protocol'
 import { describe, expect, test } from 'vitest'
-import { decodeFetchedRecords } from '../src/fetched-records.ts'
+import { decodeFetchedRecords } from '../src/consume/fetched-records.ts'
 
 const text = (value: string): Uint8Array => Buffer.from(value)
 

@@ -1,9 +1,9 @@
 import { apis, errorCodes } from '@trimaran/protocol'
 import { startCluster } from 'trimaran'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { KafkaConnection } from '../src/connection.ts'
-import { ShareConsumer } from '../src/share-consumer.ts'
-import { ShareSession } from '../src/share-session.ts'
+import { KafkaConnection } from '../src/network/connection.ts'
+import { ShareConsumer } from '../src/consume/share-consumer.ts'
+import { ShareSession } from '../src/consume/share-session.ts'
 
 test('fetches that fail between polls each fail one poll', async () => {
   await using cluster = await startCluster({ nodes: 3 })

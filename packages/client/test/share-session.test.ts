@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { selectAcquired, toAcknowledgementBatches } from '../src/share-session.ts'
+import { selectAcquired, toAcknowledgementBatches } from '../src/consume/share-session.ts'
 
 const offsetsOf = ({ firstOffset, lastOffset }) =>
   Array.from({ length: lastOffset - firstOffset + 1 }, (_, at) => firstOffset + at)

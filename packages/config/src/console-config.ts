@@ -2,7 +2,7 @@
 import { usesSasl } from '@trimaran/common'
 import { Settings } from '@trimaran/metadata'
 import { badConfig, type ConfigNotice } from './notices.ts'
-import { hasSecret } from './secrets.ts'
+import { hasSecret } from './security/secrets.ts'
 import type { ServerConfig } from './server-config.ts'
 
 const passwordMechanisms = ['SCRAM-SHA-512', 'SCRAM-SHA-256', 'PLAIN'] as const

@@ -1,2 +1,2 @@
 /** OAUTHBEARER settings. The built package loads this on first use. */
-export { adviseHandler, parseBearerConfig } from './bearer-config.ts'
+export { adviseHandler, parseBearerConfig } from './oauth/bearer-config.ts'

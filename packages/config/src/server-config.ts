@@ -10,42 +10,49 @@ import { allOptionVariables, parseSystemProperties } from '@trimaran/security/ja
 import { type JvmTrustStore, readJvmTrustStore } from '@trimaran/security/jvm-trust-store'
 import { isProviderKey, redactResolved } from '@trimaran/security/config-providers'
 import { hungTimeoutMs } from '@trimaran/storage/hung-disk-detector'
-import { authorizerNotices } from './authorizer-notices.ts'
+import { authorizerNotices } from './security/authorizer-notices.ts'
 import { parseConsoleConfig } from './console-config.ts'
-import type { ListenerLimits } from './listener-limits.ts'
-import { dropInvalidEmptyValues } from './empty-values.ts'
-import type { Environment } from './environment.ts'
-import { rejectIgnoredRetention } from './ignored-retention.ts'
-import { checkIgnoredSecurity } from './ignored-security.ts'
-import { initialAclNotices } from './initial-acls.ts'
-import { bindLoopbackByDefault, resolveHttpAddress } from './implicit-addresses.ts'
-import { parseInitialSecurity } from './initial-security.ts'
-import { type InitialTopic, parseInitialTopics } from './initial-topics.ts'
+import type { ListenerLimits } from './limits/listener-limits.ts'
+import { dropInvalidEmptyValues } from './sources/empty-values.ts'
+import type { Environment } from './sources/environment.ts'
+import { rejectIgnoredRetention } from './keys/ignored-retention.ts'
+import { checkIgnoredSecurity } from './keys/ignored-security.ts'
+import { initialAclNotices } from './bootstrap/initial-acls.ts'
+import { bindLoopbackByDefault, resolveHttpAddress } from './network/implicit-addresses.ts'
+import { parseInitialSecurity } from './bootstrap/initial-security.ts'
+import { type InitialTopic, parseInitialTopics } from './bootstrap/initial-topics.ts'
 import { applyJvmOptions } from './jvm.lazy.ts'
-import { checkKeys } from './known-keys.ts'
-import { type LinkSecurityConfig, buildLinkSecurityConfig } from './link-security-config.ts'
-import { splitList, nodeIdMax, parseVoters, type VoterAddress } from './listeners.ts'
+import { checkKeys } from './keys/known-keys.ts'
+import {
+  type LinkSecurityConfig,
+  buildLinkSecurityConfig,
+} from './security/link-security-config.ts'
+import { splitList, nodeIdMax, parseVoters, type VoterAddress } from './network/listeners.ts'
 import type { BindAddress } from '@trimaran/runtime/addresses'
 import {
   type MemoryBudgets,
   memoryBudgets,
   requestBytesLimit,
 } from '@trimaran/runtime/memory-budgets'
-import { fitToMemory } from './fit-to-memory.ts'
-import { type MergedSources, mergeSources } from './merge-sources.ts'
-import { resolveAddresses, type NodeAddresses, withLegacyDefaultPort } from './node-addresses.ts'
-import { resolveCordonedLogDirs, resolveLogDirs } from './log-dirs.ts'
+import { fitToMemory } from './limits/fit-to-memory.ts'
+import { type MergedSources, mergeSources } from './sources/merge-sources.ts'
+import {
+  resolveAddresses,
+  type NodeAddresses,
+  withLegacyDefaultPort,
+} from './network/node-addresses.ts'
+import { resolveCordonedLogDirs, resolveLogDirs } from './directories/log-dirs.ts'
 import { badConfig, type ConfigNotice } from './notices.ts'
 import type { ObjectStoreConfig } from './object-store-config.ts'
 import { resolveObjectStore } from './tiering.lazy.ts'
-import { applyOrdinal } from './ordinal.ts'
-import { dropPlaceholders } from './placeholders.ts'
-import { type DiscoveryConfig, resolveDiscovery, zookeeperNotices } from './zookeeper.ts'
-import { mustJoinQuorum } from './format-arguments.ts'
-import { type QuorumConfig, resolveQuorum } from './quorum-config.ts'
-import { readRackFile } from './rack-file.ts'
-import { parseRegistryListener, type RegistryListener } from './registry-listener.ts'
-import { type SaslListenerConfig, resolveSaslListeners } from './sasl.ts'
+import { applyOrdinal } from './sources/ordinal.ts'
+import { dropPlaceholders } from './sources/placeholders.ts'
+import { type DiscoveryConfig, resolveDiscovery, zookeeperNotices } from './quorum/zookeeper.ts'
+import { mustJoinQuorum } from './directories/format-arguments.ts'
+import { type QuorumConfig, resolveQuorum } from './quorum/quorum-config.ts'
+import { readRackFile } from './sources/rack-file.ts'
+import { parseRegistryListener, type RegistryListener } from './network/registry-listener.ts'
+import { type SaslListenerConfig, resolveSaslListeners } from './security/sasl.ts'
 
 /** The port of a JMX exporter agent, on which the node serves only /metrics. */
 export interface ExporterListener extends HostPort {

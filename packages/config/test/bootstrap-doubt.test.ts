@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { scratchDirectory } from '@trimaran/test-support/scratch'
-import { saveFormatArguments } from '../src/format-arguments.ts'
+import { saveFormatArguments } from '../src/directories/format-arguments.ts'
 import { loadConfig } from '../src/server-config.ts'
 
 const servers = 'controller.quorum.bootstrap.servers'

@@ -1,7 +1,7 @@
 import { hostname } from 'node:os'
 import { describe, expect, test } from 'vitest'
 import { loadConfig, type ServerConfig } from '../src/server-config.ts'
-import type { Environment } from '../src/environment.ts'
+import type { Environment } from '../src/sources/environment.ts'
 
 /**
  * Tests how the environments of published compose files are read. With Kafka, the images' scripts

@@ -11,7 +11,7 @@ import {
   trimaranConfigs,
   topicConfigs,
 } from '@trimaran/metadata'
-import { classifyIneffectiveKey } from '../src/ineffective-keys.ts'
+import { classifyIneffectiveKey } from '../src/keys/ineffective-keys.ts'
 import { loadConfig } from '../src/server-config.ts'
 
 const load = overrides => loadConfig({ overrides })

@@ -9,8 +9,8 @@ import {
 } from '@trimaran/metadata'
 import { afterAll, expect, test } from 'vitest'
 import { useProviderPath } from '@trimaran/test-support/provider-path'
-import { resolveDynamicTlsSecrets } from '../src/provider-references.ts'
-import { readSecrets } from '../src/secrets.ts'
+import { resolveDynamicTlsSecrets } from '../src/sources/provider-references.ts'
+import { readSecrets } from '../src/security/secrets.ts'
 import { loadConfig } from '../src/server-config.ts'
 
 const secret = 'the-real-secret-$&'

@@ -3,9 +3,9 @@ import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { Prng } from '@trimaran/common'
 import { type ConfigSources, loadConfig } from '../src/server-config.ts'
-import { formatOrVerifyDirectory } from '../src/data-directory.ts'
-import { readEnvironment } from '../src/environment.ts'
-import { parseProperties } from '../src/properties-file.ts'
+import { formatOrVerifyDirectory } from '../src/directories/data-directory.ts'
+import { readEnvironment } from '../src/sources/environment.ts'
+import { parseProperties } from '../src/sources/properties-file.ts'
 import { scratchDirectory } from '@trimaran/test-support/scratch'
 
 const load = (settings: Record<string, string>): ReturnType<typeof loadConfig> =>

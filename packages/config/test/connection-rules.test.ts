@@ -2,7 +2,7 @@ import { setImmediate } from 'node:timers/promises'
 import { emptyImage } from '@trimaran/metadata'
 import { collectGarbage } from '@trimaran/runtime/heap-memory'
 import { expect, test } from 'vitest'
-import { connectionRules } from '../src/connection-rules.ts'
+import { connectionRules } from '../src/limits/connection-rules.ts'
 
 test('the current rules do not retain the metadata images of earlier rules', async () => {
   let image = emptyImage

@@ -7,7 +7,7 @@ import {
   chownDirectory,
   findOwner,
   runInOwnedDirectory,
-} from '../src/directory-owner.ts'
+} from '../src/directories/directory-owner.ts'
 
 const user = { uid: 1234, gid: 1234 }
 const otherUser = { uid: 1235, gid: 1235 }

@@ -2,7 +2,10 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
-import { saveFormatArguments, saveNoInitialControllers } from '../src/format-arguments.ts'
+import {
+  saveFormatArguments,
+  saveNoInitialControllers,
+} from '../src/directories/format-arguments.ts'
 import { loadConfig } from '../src/server-config.ts'
 
 const voters = [1, 2, 3].map(id => `${id}@node${id}:9093:${'A'.repeat(22)}`).join()

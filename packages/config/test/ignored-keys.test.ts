@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { ignoredKeyWarnings } from '../src/ignored-keys.ts'
+import { ignoredKeyWarnings } from '../src/keys/ignored-keys.ts'
 
 test('a dynamic update of a key that is read only at startup gets a warning', () => {
   expect(ignoredKeyWarnings(['zero.copy.enable', 'log.retention.ms', 'super.users'])).toEqual([

@@ -1,6 +1,6 @@
 import { brokerConfigs, trimaranConfigs } from '@trimaran/metadata'
 import { expect, test } from 'vitest'
-import { classifyIneffectiveKey } from '../src/ineffective-keys.ts'
+import { classifyIneffectiveKey } from '../src/keys/ineffective-keys.ts'
 import { loadConfig } from '../src/server-config.ts'
 
 const authorizer = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer'

@@ -2,15 +2,15 @@ import { createHash, createHmac, pbkdf2Sync } from 'node:crypto'
 import { ClusterError } from '@trimaran/common'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { parseInitialAcls } from '../src/initial-acls.ts'
+import { parseInitialAcls } from '../src/bootstrap/initial-acls.ts'
 import {
   extractAddScramValues,
   formatCredential,
   formatCredentialForPassword,
   parseCredential,
   parseCredentials,
-} from '../src/initial-users.ts'
-import { isSafeToDisplay } from '../src/known-keys.ts'
+} from '../src/bootstrap/initial-users.ts'
+import { isSafeToDisplay } from '../src/keys/known-keys.ts'
 import { loadConfig } from '../src/server-config.ts'
 
 const seeded = { seed: 37, numRuns: 300 }

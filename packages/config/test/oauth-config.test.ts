@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { loadConfig } from '../src/server-config.ts'
-import { findTokenRisks } from '../src/token-risks.ts'
+import { findTokenRisks } from '../src/oauth/token-risks.ts'
 
 const oauth = 'org.apache.kafka.common.security.oauthbearer'
 const handlerKey = 'listener.name.out.oauthbearer.sasl.server.callback.handler.class'

@@ -1,6 +1,6 @@
 import { inspect } from 'node:util'
 import { expect, test } from 'vitest'
-import { isSafeToDisplay } from '../src/known-keys.ts'
+import { isSafeToDisplay } from '../src/keys/known-keys.ts'
 import { objectStoreConfigs } from '../src/object-store-config.ts'
 import { loadConfig } from '../src/server-config.ts'
 

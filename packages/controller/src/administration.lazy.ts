@@ -1,4 +1,4 @@
 /** Changes to features, voters and assignments. The built package loads this on first use. */
-export { updateFeatures } from './features.ts'
+export { updateFeatures } from './configs/features.ts'
 export { decideMembership } from './raft-voters.ts'
-export { alterPartitionReassignments } from './reassignments.ts'
+export { alterPartitionReassignments } from './reassignments/reassignments.ts'

@@ -2,7 +2,7 @@ import type { Offset, Steps } from '@trimaran/common'
 import { type AuditHeader, Delta, type MetadataRecord } from '@trimaran/metadata'
 import { type ChangeStep, type Cluster, recordsPerEntryMax } from './cluster.ts'
 import type { AuditedLog, HeaderForRange, WriteTrigger } from './events/audit-header-builder.ts'
-import { assertReadable } from './format-version.ts'
+import { assertReadable } from './configs/format-version.ts'
 import { type Term, trackAppendedRecord } from './term.ts'
 
 /** The leader's interface to the metadata log. An entry's header says why it was written. */

@@ -8,8 +8,12 @@ import {
   type TopicImage,
 } from '@trimaran/metadata'
 import { fullReplicationFactor } from '@trimaran/metadata/min-isr'
-import { AssignmentCounts } from './assignment-counts.ts'
-import { canGainReplicas, completedAssignment, isReassigning } from './replica-assignment.ts'
+import { AssignmentCounts } from './topics/assignment-counts.ts'
+import {
+  canGainReplicas,
+  completedAssignment,
+  isReassigning,
+} from './reassignments/replica-assignment.ts'
 
 /** The index keeps one instance per partition, so its sets can compare by identity. */
 export interface PartitionRef {

@@ -28,11 +28,11 @@ import {
   withSharedSettings,
 } from '@trimaran/metadata'
 import type { ClusterIndex, PartitionRef } from './cluster-index.ts'
-import type { DeclinedLeaderships } from './declined-leaderships.ts'
-import type { PrepareHandover } from './handover-reports.ts'
-import type { LeaderBalancer } from './leader-balancer.ts'
-import type { ReplicaReports } from './replica-reports.ts'
-import type { SuspendedLeaders } from './suspended-leaders.ts'
+import type { DeclinedLeaderships } from './partitions/declined-leaderships.ts'
+import type { PrepareHandover } from './partitions/handover-reports.ts'
+import type { LeaderBalancer } from './partitions/leader-balancer.ts'
+import type { ReplicaReports } from './partitions/replica-reports.ts'
+import type { SuspendedLeaders } from './brokers/suspended-leaders.ts'
 
 export interface ControllerConfig {
   readonly clusterId: string

@@ -26,7 +26,7 @@ import {
   isCleanRestart,
   nextStep,
   registerBroker,
-} from './brokers.ts'
+} from './brokers/brokers.ts'
 import {
   type Cluster,
   type Command,
@@ -40,21 +40,24 @@ import {
 } from './cluster.ts'
 import { appendStep, type MetadataLog } from './append-step.ts'
 import { OperationQueue } from './operation-queue.ts'
-import { MutationQuotas } from './mutation-quotas.ts'
+import { MutationQuotas } from './topics/mutation-quotas.ts'
 import { ClusterIndex } from './cluster-index.ts'
-import { requiresTier } from './configs.ts'
-import { DeclinedLeaderships } from './declined-leaderships.ts'
-import { rebalanceLeaders } from './elections.ts'
-import { upgradeFormatVersion } from './format-version.ts'
-import type { HandoverReports } from './handover-reports.ts'
-import { findIncompleteFollowers, requestHandovers } from './handovers.ts'
-import { bootstrapSecurity } from './initial-security.ts'
-import { LeaderBalancer } from './leader-balancer.ts'
-import { updateLogDirState } from './log-dirs.ts'
+import { requiresTier } from './configs/configs.ts'
+import { DeclinedLeaderships } from './partitions/declined-leaderships.ts'
+import { rebalanceLeaders } from './partitions/elections.ts'
+import { upgradeFormatVersion } from './configs/format-version.ts'
+import type { HandoverReports } from './partitions/handover-reports.ts'
+import { findIncompleteFollowers, requestHandovers } from './partitions/handovers.ts'
+import { bootstrapSecurity } from './security/initial-security.ts'
+import { LeaderBalancer } from './partitions/leader-balancer.ts'
+import { updateLogDirState } from './brokers/log-dirs.ts'
 import { applyDefaults, type MaintenanceContext, sweepTokens } from './maintenance.ts'
 import { type ControllerMetrics, computeControllerMetrics, metricsWhenInactive } from './metrics.ts'
-import { electLeaderless, electAfterUnfence } from './partition-changes.ts'
-import { completeReassignments, ReassignmentHandovers } from './reassignment-handovers.ts'
+import { electLeaderless, electAfterUnfence } from './partitions/partition-changes.ts'
+import {
+  completeReassignments,
+  ReassignmentHandovers,
+} from './reassignments/reassignment-handovers.ts'
 import { decideRequest, mayReplaceLeaders, recordsOf } from './requests.ts'
 import {
   type FenceTrigger,
@@ -62,7 +65,7 @@ import {
   AuditHeaderBuilder,
   PeerObservations,
 } from './events/audit-header-builder.ts'
-import { controllerSettingsRecords, initialConfigRecords } from './stored-settings.ts'
+import { controllerSettingsRecords, initialConfigRecords } from './configs/stored-settings.ts'
 import {
   initialTermState,
   type RequestKind,

@@ -4,4 +4,4 @@ export {
   expireDelegationToken,
   renewDelegationToken,
   sweepDelegationTokens,
-} from './delegation-tokens.ts'
+} from './security/delegation-tokens.ts'

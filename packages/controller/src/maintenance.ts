@@ -9,12 +9,12 @@ import {
 import type { Cluster } from './cluster.ts'
 import { sweepDelegationTokens } from './delegation-tokens.lazy.ts'
 import type { WriteTrigger } from './events/audit-header-builder.ts'
-import { addDefaultReplicas } from './replication-factors.ts'
+import { addDefaultReplicas } from './topics/replication-factors.ts'
 import {
   controllerSettingsRecords,
   lateSettingsRecords,
   reconcileMinIsr,
-} from './stored-settings.ts'
+} from './configs/stored-settings.ts'
 import type { Term } from './term.ts'
 
 export interface MaintenanceContext {

@@ -27,7 +27,7 @@ import {
   resolveTopicConfig,
   success,
 } from './cluster.ts'
-import { formatUpgradeBlocker } from './format-version.ts'
+import { formatUpgradeBlocker } from './configs/format-version.ts'
 
 type Call = ControllerRequests['alterMirrors']
 type Change = Call['request']['topics'][number]

@@ -1,6 +1,6 @@
 import { type Clock, ClusterError, type Offset, SerialJob, type Steps } from '@trimaran/common'
 import { handoverTimeouts } from '@trimaran/metadata'
-import { HandoverReports } from './handover-reports.ts'
+import { HandoverReports } from './partitions/handover-reports.ts'
 import { leadershipLost, notController } from './term.ts'
 import type { UnfinishedChanges } from './unfinished-changes.ts'
 

@@ -4,19 +4,19 @@ import {
   decideMembership,
   updateFeatures,
 } from './administration.lazy.ts'
-import { alterPartition } from './alter-partition.ts'
-import { unregisterBroker } from './brokers.ts'
+import { alterPartition } from './partitions/alter-partition.ts'
+import { unregisterBroker } from './brokers/brokers.ts'
 import type { Cluster, Command, Decision, ChangeStep } from './cluster.ts'
-import { alterConfigs } from './configs.ts'
-import { replicasDeleted } from './deletion.ts'
-import { electLeaders, reportReplicas } from './elections.ts'
+import { alterConfigs } from './configs/configs.ts'
+import { replicasDeleted } from './topics/deletion.ts'
+import { electLeaders, reportReplicas } from './partitions/elections.ts'
 import { alterMirrors } from './mirror.lazy.ts'
-import type { MutationQuotas } from './mutation-quotas.ts'
+import type { MutationQuotas } from './topics/mutation-quotas.ts'
 import { allocateProducerIds } from './producer-ids.ts'
-import { decideSecurity } from './security.ts'
+import { decideSecurity } from './security/security.ts'
 import type { RequestKind, ResponseOf } from './term.ts'
 import { decideTier } from './tiering.lazy.ts'
-import { createPartitions, createTopics, deleteTopics } from './topics.ts'
+import { createPartitions, createTopics, deleteTopics } from './topics/topics.ts'
 
 /** Registrations and heartbeats change the broker's session, so the controller handles them. */
 type StatelessCommand = Exclude<Command, { readonly kind: 'registerBroker' | 'heartbeat' }>

@@ -8,13 +8,13 @@ import {
   type QuorumEpoch,
 } from '@trimaran/common'
 import type { ControllerRequests, Image, MetadataRecord } from '@trimaran/metadata'
-import { BrokerSessions } from './broker-sessions.ts'
+import { BrokerSessions } from './brokers/broker-sessions.ts'
 import type { Cluster, ControllerConfig } from './cluster.ts'
-import { isNewCluster } from './format-version.ts'
+import { isNewCluster } from './configs/format-version.ts'
 import type { OperationQueue } from './operation-queue.ts'
-import type { ReassignmentHandovers } from './reassignment-handovers.ts'
-import { ReplicaReports } from './replica-reports.ts'
-import { SuspendedLeaders } from './suspended-leaders.ts'
+import type { ReassignmentHandovers } from './reassignments/reassignment-handovers.ts'
+import { ReplicaReports } from './partitions/replica-reports.ts'
+import { SuspendedLeaders } from './brokers/suspended-leaders.ts'
 import type { AuditHeaderBuilder } from './events/audit-header-builder.ts'
 
 export type RequestKind = keyof ControllerRequests

@@ -1,5 +1,5 @@
 import { ClusterError, type LogEvent, unexpectedErrorFields, type Steps } from '@trimaran/common'
-import { securityOperations } from './security.ts'
+import { securityOperations } from './security/security.ts'
 import type { RequestKind } from './term.ts'
 
 /** User operations, each of which is written as one atomic entry. */

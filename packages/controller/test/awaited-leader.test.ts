@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { changePartition } from '../src/partition-changes.ts'
+import { changePartition } from '../src/partitions/partition-changes.ts'
 
 test('an awaited leader that reports its own log as lost leaves the ISR to the others', () => {
   const assignment = { replicas: [1, 2, 3], addingReplicas: [], removingReplicas: [] }

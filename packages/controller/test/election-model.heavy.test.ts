@@ -1,6 +1,6 @@
 /** Checks invariant F18 of docs/internals/invariants.md. */
 import { expect, test } from 'vitest'
-import { electLeader } from '../src/partition-state-machine.ts'
+import { electLeader } from '../src/partitions/partition-state-machine.ts'
 import { check, modelBounds } from '@trimaran/test-support/controller/election-model/oracle'
 
 /**

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { assertReadable } from '../src/format-version.ts'
+import { assertReadable } from '../src/configs/format-version.ts'
 
 test('a record of a newer format than the cluster has is never written, except the format upgrade', () => {
   expect(() => assertReadable(0, { kind: 'noOp' })).toThrow('requires a newer format version')

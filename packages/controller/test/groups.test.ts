@@ -1,7 +1,7 @@
 import { errorCodes } from '@trimaran/common/error-codes'
 import { featureLevelOf, groupIdsWithConfigs } from '@trimaran/metadata'
 import { describe, expect, test } from 'vitest'
-import { groupSettingsBytesMax } from '../src/group-configs.ts'
+import { groupSettingsBytesMax } from '../src/configs/group-configs.ts'
 import { TestCluster } from '@trimaran/test-support/controller/harness'
 
 const {

@@ -1,7 +1,7 @@
 import { Prng } from '@trimaran/common'
 import type { Image } from '@trimaran/metadata'
 import { expect, test } from 'vitest'
-import { placePartitions } from '../src/placement.ts'
+import { placePartitions } from '../src/topics/placement.ts'
 import { imageOf } from '@trimaran/test-support/controller/broker-image'
 
 const spread = (counts: readonly number[]): number => Math.max(...counts) - Math.min(...counts)

@@ -1,6 +1,6 @@
 import { TestCluster } from '@trimaran/test-support/controller/harness'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { ReplicaReports } from '../src/replica-reports.ts'
+import { ReplicaReports } from '../src/partitions/replica-reports.ts'
 
 test('the reports on an offline partition are discarded with its topic', async () => {
   const spy = vi.spyOn(ReplicaReports.prototype, 'report')

@@ -8,7 +8,7 @@ import {
 } from '@trimaran/metadata'
 import { describe, expect, test } from 'vitest'
 import { nameOf, TestCluster } from '@trimaran/test-support/controller/harness'
-import { concurrentReassignmentsMax } from '../src/replication-factors.ts'
+import { concurrentReassignmentsMax } from '../src/topics/replication-factors.ts'
 
 type Properties = Readonly<Record<string, string>>
 

@@ -1,7 +1,7 @@
 import { SimClock } from '@trimaran/common/testing/sim-clock'
 import { handoverTimeouts } from '@trimaran/metadata'
 import { expect, test } from 'vitest'
-import { HandoverReports } from '../src/handover-reports.ts'
+import { HandoverReports } from '../src/partitions/handover-reports.ts'
 import { OperationQueue } from '../src/operation-queue.ts'
 
 // The leaders would otherwise acknowledge records that their successors lack.

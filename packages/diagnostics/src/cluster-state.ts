@@ -3,7 +3,7 @@
  * events alone. A condition is an unhealthy state that one event starts and another ends.
  */
 import { type NodeId, type TopicPartitions, runToCompletion, type Steps } from '@trimaran/common'
-import type { Condition, ConditionKind } from './conditions.ts'
+import type { Condition, ConditionKind } from './history/conditions.ts'
 import type {
   HealthSnapshot,
   NodeSnapshot,
@@ -12,7 +12,7 @@ import type {
 } from './health-snapshot.ts'
 import { isOffline, isUnderMinIsr, isUnderReplicated } from './partition-health.ts'
 import { toPartitionRanges } from '@trimaran/journal/partition-ranges'
-import type { EventHistory } from './event-history.ts'
+import type { EventHistory } from './history/event-history.ts'
 import { sortedUnique, isInternalTopic } from './format.ts'
 
 /** The input of each health rule. */

@@ -1,5 +1,5 @@
 /** Turns the structured facts of an event into a human-readable description. */
-import type { HistoryEvent } from './node-outages.ts'
+import type { HistoryEvent } from './history/node-outages.ts'
 import { changeDescribers } from './descriptions/changes.ts'
 import { clientDescribers } from './descriptions/clients.ts'
 import { faultDescribers } from './descriptions/faults.ts'

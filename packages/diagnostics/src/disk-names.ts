@@ -1,6 +1,6 @@
 /** Identifies the disk or log directory that a journal event concerns, and names it in messages. */
 import type { NodeId } from '@trimaran/common'
-import { affectedNodeOf, type HistoryEvent } from './node-outages.ts'
+import { affectedNodeOf, type HistoryEvent } from './history/node-outages.ts'
 import { abbreviatedList, capitalizeFirst, displayName, formatNodeList } from './format.ts'
 
 export interface NodeDisk {

@@ -3,7 +3,7 @@
  * report.
  */
 import type { HealthSnapshot } from './health-snapshot.ts'
-import type { EventHistory } from './event-history.ts'
+import type { EventHistory } from './history/event-history.ts'
 import { evaluateRunningCluster, type HealthVerdict } from './verdict.ts'
 
 export type Health = Pick<

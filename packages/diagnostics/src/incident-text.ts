@@ -10,7 +10,7 @@ import {
   type IncidentStep,
 } from './incidents.ts'
 import type { Severity } from './describe-event.ts'
-import type { EventHistory } from './event-history.ts'
+import type { EventHistory } from './history/event-history.ts'
 import { toClause, pluralize, formatDuration, formatNumber } from './format.ts'
 
 export interface TextStyle {

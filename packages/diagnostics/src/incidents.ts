@@ -6,7 +6,7 @@ import type { ClusterEvent, EventId, NodeId, TopicPartitions } from '@trimaran/c
 import { isShortStall } from '@trimaran/journal/stalls'
 import { isAboutPartition, toPartitionRanges } from '@trimaran/journal/partition-ranges'
 import { describeEvent, type Severity, type EventDescription } from './describe-event.ts'
-import { toEventHistory, type EventHistory, type HistoryEvent } from './event-history.ts'
+import { toEventHistory, type EventHistory, type HistoryEvent } from './history/event-history.ts'
 import { formatDuration, partitionCount, sortedUnique } from './format.ts'
 
 export interface IncidentStep extends EventDescription {

@@ -11,7 +11,7 @@ import {
 } from './broken-links.ts'
 import { formatNodeList, formatPeer, pluralize, sortedUnique } from './format.ts'
 import { diskName, diskOf, type NodeDisk, type OfflineLogDir } from './disk-names.ts'
-import type { HistoryEvent } from './event-history.ts'
+import type { HistoryEvent } from './history/event-history.ts'
 import {
   findLinkRejection,
   activeConditions,

@@ -13,7 +13,7 @@ import {
 import { buildTimelineLanes, type TimelineLane, type TimelineMarker } from './timeline.ts'
 import { reportStyle } from './report-style.ts'
 import type { Severity } from './describe-event.ts'
-import { toEventHistory, type EventHistory } from './event-history.ts'
+import { toEventHistory, type EventHistory } from './history/event-history.ts'
 import { pluralize, formatDuration, formatNumber } from './format.ts'
 
 export interface ReportTable {

@@ -4,7 +4,7 @@
  */
 import type { EventOf } from '@trimaran/common'
 import { isShortStall, noticeableStallMs, stallEventWindowMs } from '@trimaran/journal/stalls'
-import type { EventHistory } from './event-history.ts'
+import type { EventHistory } from './history/event-history.ts'
 import { type IncidentFilter, isAbout } from './incidents.ts'
 
 const listedMax = { overview: 3, filtered: 10 }

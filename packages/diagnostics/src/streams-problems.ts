@@ -1,6 +1,6 @@
 /** Finds the current problem of each streams group in the journal, and explains it. */
 import type { ClusterEvent, EventId } from '@trimaran/common'
-import type { HistoryEvent } from './event-history.ts'
+import type { HistoryEvent } from './history/event-history.ts'
 import { abbreviatedList, displayName, formatDuration } from './format.ts'
 import { notReadyAdvice, notReadyCause, notReadyStatus } from './streams-groups.ts'
 

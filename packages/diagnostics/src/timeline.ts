@@ -3,11 +3,11 @@
  * horizontal row: there is one per node and one per kind of change.
  */
 import type { ClusterEvent, EventId, NodeId } from '@trimaran/common'
-import { affectedNodeOf } from './node-outages.ts'
-import type { Condition } from './conditions.ts'
+import { affectedNodeOf } from './history/node-outages.ts'
+import type { Condition } from './history/conditions.ts'
 import { isAbout, severities, type Subject } from './incidents.ts'
 import { describeEvent, type Severity } from './describe-event.ts'
-import { toEventHistory, type EventHistory, type HistoryEvent } from './event-history.ts'
+import { toEventHistory, type EventHistory, type HistoryEvent } from './history/event-history.ts'
 import {
   sortedUnique,
   toClause,

@@ -4,7 +4,7 @@
  * the individual health rules detect.
  */
 import type { ClusterEvent, EventId, NodeId } from '@trimaran/common'
-import { affectedNodeOf, type NodeOutage } from './node-outages.ts'
+import { affectedNodeOf, type NodeOutage } from './history/node-outages.ts'
 import { metadataOffsetOf } from '@trimaran/journal/file-format'
 import { brokenLinksText, findBrokenLinksOf } from './broken-links.ts'
 import { collectFindings, deriveHealthStatus, type HealthStatus } from './findings.ts'
@@ -24,7 +24,7 @@ import type { HealthSnapshot } from './health-snapshot.ts'
 import { buildStep, mergeEvents, type IncidentStep } from './incidents.ts'
 import { Remedies, type Remedy, type RemedyContext, withComposeHint } from './remedies.ts'
 import { describeEvent, type Severity } from './describe-event.ts'
-import { EventHistory, toEventHistory, type HistoryEvent } from './event-history.ts'
+import { EventHistory, toEventHistory, type HistoryEvent } from './history/event-history.ts'
 import {
   activeConditions,
   stateFromEvents,

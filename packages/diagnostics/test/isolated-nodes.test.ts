@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { EventHistory } from '../src/event-history.ts'
+import { EventHistory } from '../src/history/event-history.ts'
 import { evaluateStoppedCluster } from '../src/verdict.ts'
 import { fencing, hour, journal, second, titles } from './support/events.ts'
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { EventHistory } from '../src/event-history.ts'
+import { EventHistory } from '../src/history/event-history.ts'
 import { renderIncidents } from '../src/incident-text.ts'
 import { buildIncidents } from '../src/incidents.ts'
 import { fencing, hour, journal, of, second } from './support/events.ts'

@@ -1,8 +1,8 @@
 /** Counts property reads instead of measuring time, which depends on the machine. */
 import { expect, test } from 'vitest'
-import { attributeFaults } from '../src/fault-attribution.ts'
-import { findLinkFaultEvents } from '../src/link-faults.ts'
-import { collectDrafts, isPeerEvent } from '../src/outage-drafts.ts'
+import { attributeFaults } from '../src/history/fault-attribution.ts'
+import { findLinkFaultEvents } from '../src/history/link-faults.ts'
+import { collectDrafts, isPeerEvent } from '../src/history/outage-drafts.ts'
 import { fencing, journal, second } from './support/events.ts'
 
 const emit = journal()

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { describeEvent } from '../src/describe-event.ts'
-import { EventHistory } from '../src/event-history.ts'
+import { EventHistory } from '../src/history/event-history.ts'
 import { hour, journal, of, second } from './support/events.ts'
 
 const created = [-hour, 'topic.created', {}, { topics: [{ name: 'orders' }] }]

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { describeEvent } from '../src/describe-event.ts'
-import { EventHistory } from '../src/event-history.ts'
+import { EventHistory } from '../src/history/event-history.ts'
 import { renderIncidents } from '../src/incident-text.ts'
 import { buildIncidents } from '../src/incidents.ts'
 import { longestShortStalls } from '../src/short-stalls.ts'

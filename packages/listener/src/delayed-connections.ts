@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { delayedConnectionsMax } from './connection-limiter.ts'
+import { delayedConnectionsMax } from './flow-control/connection-limiter.ts'
 
 /**
  * How often to check whether the load has finished. A snapshot is loaded in slices of about this

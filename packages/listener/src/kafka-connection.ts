@@ -18,11 +18,18 @@ import {
   withOpenRegions,
 } from '@trimaran/common'
 import { apis, FrameReader, FramingError, tlsOnPlaintextMessage } from '@trimaran/protocol'
-import { ConnectionBackpressure, type RequestInFlight, type SharedLimits } from './backpressure.ts'
-import { ConnectionAuthenticator, type AuthenticationLimits } from './connection-authenticator.ts'
+import {
+  ConnectionBackpressure,
+  type RequestInFlight,
+  type SharedLimits,
+} from './flow-control/backpressure.ts'
+import {
+  ConnectionAuthenticator,
+  type AuthenticationLimits,
+} from './authentication/connection-authenticator.ts'
 import type { RateLimitedLogger } from './rate-limited-logger.ts'
-import { ConnectionMuter } from './connection-muter.ts'
-import { RequestBurst } from './request-burst.ts'
+import { ConnectionMuter } from './flow-control/connection-muter.ts'
+import { RequestBurst } from './flow-control/request-burst.ts'
 import { readApiKey, waitsForEarlierRequests } from './request-order.ts'
 import { readSocket } from './socket-reads.ts'
 import type { ConnectionLimits } from '@trimaran/config/listener-limits'

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { BacklogThrottle } from '../src/backlog-throttle.ts'
+import { BacklogThrottle } from '../src/flow-control/backlog-throttle.ts'
 
 function pacing() {
   const state = { nowMs: 0, share: 0, requested: 0 }

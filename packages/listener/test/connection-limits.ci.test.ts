@@ -1,13 +1,13 @@
 import { PassThrough } from 'node:stream'
 import { emptyImage, quotaEntityKey } from '@trimaran/metadata'
 import { afterEach, expect, test, vi } from 'vitest'
-import { connectionRules as rulesOf } from '../../config/src/connection-rules.ts'
+import { connectionRules as rulesOf } from '../../config/src/limits/connection-rules.ts'
 import { loadConfig } from '../../config/src/server-config.ts'
 import {
   ConnectionLimiter,
   protectedListenerExtraConnections,
   delayedConnectionsMax,
-} from '../src/connection-limiter.ts'
+} from '../src/flow-control/connection-limiter.ts'
 import { echo, framed, limitedBy, listening, text } from '@trimaran/test-support/listener/listening'
 
 afterEach(() => void vi.useRealTimers())

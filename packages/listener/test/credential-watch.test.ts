@@ -1,7 +1,7 @@
 import { SimClock } from '@trimaran/common/testing/sim-clock'
 import { encodeRecords, MetadataLoader } from '@trimaran/metadata'
 import { expect, test } from 'vitest'
-import { CredentialWatch } from '../src/credential-watch.ts'
+import { CredentialWatch } from '../src/authentication/credential-watch.ts'
 
 const [sha256, sha512] = ['SCRAM-SHA-256', 'SCRAM-SHA-512']
 const set = (user: string, mechanism: string, password: number) => {

@@ -1,6 +1,6 @@
 import { Socket } from 'node:net'
 import { expect, test, vi } from 'vitest'
-import { delayedConnectionsMax } from '../src/connection-limiter.ts'
+import { delayedConnectionsMax } from '../src/flow-control/connection-limiter.ts'
 import { DelayedConnections } from '../src/delayed-connections.ts'
 
 test('held connections are bounded, and closed on shutdown', () => {

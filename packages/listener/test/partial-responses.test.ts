@@ -1,8 +1,8 @@
 import { flushMicrotasks } from '@trimaran/common/testing/sim-clock'
 import { apis } from '@trimaran/protocol'
 import { beforeEach, expect, test } from 'vitest'
-import { RequestBurst } from '../src/request-burst.ts'
-import { FetchReservation, ResponseBudget } from '../src/response-budget.ts'
+import { RequestBurst } from '../src/flow-control/request-burst.ts'
+import { FetchReservation, ResponseBudget } from '../src/flow-control/response-budget.ts'
 
 const mib = 1024 * 1024
 let budget

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { RequestBudget } from '../src/request-budget.ts'
+import { RequestBudget } from '../src/flow-control/request-budget.ts'
 
 test('over the budget no client is read until bytes are released, and the oldest waiter resumes first', () => {
   const budget = new RequestBudget(100)

@@ -2,7 +2,7 @@ import { loadConfig } from '@trimaran/config/server-config'
 import { systemClock } from '@trimaran/runtime/clock'
 import { echo, listening, text } from '@trimaran/test-support/listener/listening'
 import { expect, test } from 'vitest'
-import { SaslListeners } from '../src/sasl-listeners.ts'
+import { SaslListeners } from '../src/authentication/sasl-listeners.ts'
 
 const users =
   'org.apache.kafka.common.security.plain.PlainLoginModule required username="a" password="x" user_a="x";'

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { ConnectionBackpressure } from '../src/backpressure.ts'
+import { ConnectionBackpressure } from '../src/flow-control/backpressure.ts'
 
 test.each([
   [200_000, false],

@@ -13,7 +13,7 @@ import {
 } from '@trimaran/test-support/listener/token-comparison'
 import { scratchDirectory } from '@trimaran/test-support/scratch'
 import { expect, onTestFinished, test } from 'vitest'
-import { openTokenVerifier } from '../src/token-verifier.ts'
+import { openTokenVerifier } from '../src/oauth/token-verifier.ts'
 
 const directory = scratchDirectory()
 

@@ -6,8 +6,8 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { expect, onTestFinished, test } from 'vitest'
-import { SaslListeners } from '../src/sasl-listeners.ts'
-import { findKeyFileProblem } from '../src/token-verifier.ts'
+import { SaslListeners } from '../src/authentication/sasl-listeners.ts'
+import { findKeyFileProblem } from '../src/oauth/token-verifier.ts'
 
 const directory = scratchDirectory()
 const authorizer = {

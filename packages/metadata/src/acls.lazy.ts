@@ -1,2 +1,2 @@
 /** The ACL index. The built package loads this on first use. */
-export { AclIndexer } from './acl-index.ts'
+export { AclIndexer } from './security/acl-index.ts'

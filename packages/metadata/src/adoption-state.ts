@@ -3,8 +3,8 @@
  * are feature levels with reserved names, which earlier releases keep without interpreting them.
  * Both are positions in the tier's list of inherited tiers, to which a fork or restore appends.
  */
-import type { Image } from './image-types.ts'
-import type { MetadataRecord } from './records.ts'
+import type { Image } from './image/image-types.ts'
+import type { MetadataRecord } from './records/records.ts'
 
 const prefix = 'trimaran.adoption.'
 /** The number of inherited tiers at the end of the adoption. */

@@ -7,8 +7,8 @@
  * result then does not depend on the order of the records in a snapshot.
  */
 import type { BrokerId } from '@trimaran/common'
-import { configKey } from './image.ts'
-import type { Image } from './image-types.ts'
+import { configKey } from './image/image.ts'
+import type { Image } from './image/image-types.ts'
 
 /** True if the `cleanup.policy` or `log.cleanup.policy` value includes compaction. */
 export const isCompactingPolicy = (value: string | null | undefined): boolean =>

@@ -1,8 +1,8 @@
 /** The features of a cluster and their levels (KIP-584). */
 import { deadLetterShareVersion } from './configs/dead-letter-settings.ts'
 import type { Settings } from './configs/settings.ts'
-import { groupsFormatVersion } from './format-version.ts'
-import type { Image } from './image-types.ts'
+import { groupsFormatVersion } from './records/format-version.ts'
+import type { Image } from './image/image-types.ts'
 
 export interface Feature {
   readonly name: string

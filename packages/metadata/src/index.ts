@@ -1,12 +1,12 @@
-export type { AclIndex, AclIndexer } from './acl-index.ts'
-export type { ChangeOrigin } from './change-origin.ts'
-export * from './controller-requests.ts'
-export type { ElectionBlocker } from './election-blocker.ts'
-export { deltaBetween, deltaBetweenInSteps } from './delta-between.ts'
-export { Delta } from './delta.ts'
+export type { AclIndex, AclIndexer } from './security/acl-index.ts'
+export type { ChangeOrigin } from './records/change-origin.ts'
+export * from './requests/controller-requests.ts'
+export type { ElectionBlocker } from './partitions/election-blocker.ts'
+export { deltaBetween, deltaBetweenInSteps } from './image/delta-between.ts'
+export { Delta } from './image/delta.ts'
 export * from './features.ts'
-export * from './handover.ts'
-export * from './image-types.ts'
+export * from './partitions/handover.ts'
+export * from './image/image-types.ts'
 export {
   compareMaps,
   configKey,
@@ -18,36 +18,36 @@ export {
   noConfigs,
   partitionOf,
   targetReplicationFactor,
-} from './image.ts'
+} from './image/image.ts'
 export * from './internal-topics.ts'
-export * from './replication-defaults.ts'
-export * from './loader.ts'
-export * from './metadata-channel.ts'
-export * from './partition-states.ts'
-export { type MapKey, PersistentMap } from './persistent-map.ts'
-export { decodeRecords, encodeRecords } from './record-codec.ts'
-export * from './quota-precedence.ts'
-export { sortQuotaComponents } from './quota-entity-order.ts'
-export * from './records.ts'
-export * from './replica-states.ts'
-export { isRestorable } from './restorable-records.ts'
-export * from './security-records.ts'
-export * from './security-rules.ts'
-export * from './subnet-acls.ts'
+export * from './partitions/replication-defaults.ts'
+export * from './image/loader.ts'
+export * from './requests/metadata-channel.ts'
+export * from './partitions/partition-states.ts'
+export { type MapKey, PersistentMap } from './image/persistent-map.ts'
+export { decodeRecords, encodeRecords } from './records/record-codec.ts'
+export * from './security/quota-precedence.ts'
+export { sortQuotaComponents } from './security/quota-entity-order.ts'
+export * from './records/records.ts'
+export * from './partitions/replica-states.ts'
+export { isRestorable } from './records/restorable-records.ts'
+export * from './security/security-records.ts'
+export * from './security/security-rules.ts'
+export * from './security/subnet-acls.ts'
 export {
   decodeSnapshot,
   decodeSnapshotInSteps,
   encodeSnapshot,
   encodeSnapshotInSlices,
   snapshotRecords,
-} from './snapshot.ts'
+} from './image/snapshot.ts'
 export {
   type RecordCause,
   replicatedEventId,
   type AuditHeader,
   type AuditEvent,
-} from './audit-header.ts'
-export type { Transition } from './state-change-log.ts'
+} from './records/audit-header.ts'
+export type { Transition } from './partitions/state-change-log.ts'
 
 export * from './configs/advertised-listeners.ts'
 export * from './configs/authorizer-settings.ts'
@@ -65,7 +65,7 @@ export * from './configs/shared-settings.ts'
 export * from './configs/settings.ts'
 export * from './configs/topic-config.ts'
 export { topicConfigs } from './configs/topic-config-table.ts'
-export * from './format-version.ts'
+export * from './records/format-version.ts'
 export {
   dynamicSecurityProblem,
   isDynamicTlsKey,
@@ -83,5 +83,5 @@ export * from './recovery-margins.ts'
 export * from './schema-ids.ts'
 export * from './tier-types.ts'
 export { isCompactingPolicy, mayCompactByDefault } from './compaction-history.ts'
-export * from './mirror.ts'
+export * from './mirroring/mirror.ts'
 export * from './configs/dead-letter-settings.ts'

@@ -1,6 +1,6 @@
 import type { BrokerId, TopicId } from '@trimaran/common'
-import { bool, int, ints, list, type MessageOf, text } from './message-fields.ts'
-import type { Image } from './image-types.ts'
+import { bool, int, ints, list, type MessageOf, text } from './requests/message-fields.ts'
+import type { Image } from './image/image-types.ts'
 
 export const topicPartitions = { topicId: text<TopicId>(1), partitions: ints(2) }
 

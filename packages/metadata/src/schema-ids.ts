@@ -3,10 +3,10 @@
  * are stored as feature levels with reserved names. Earlier releases keep those in snapshots and
  * backups without interpreting them, so the state survives a rollback and needs no new format.
  */
-import { Delta } from './delta.ts'
-import { defaultFormatVersion, formatVersionOf } from './format-version.ts'
-import type { Image } from './image-types.ts'
-import type { MetadataRecord } from './records.ts'
+import { Delta } from './image/delta.ts'
+import { defaultFormatVersion, formatVersionOf } from './records/format-version.ts'
+import type { Image } from './image/image-types.ts'
+import type { MetadataRecord } from './records/records.ts'
 import { recoverySchemaIdMargin } from './recovery-margins.ts'
 
 const fields = [

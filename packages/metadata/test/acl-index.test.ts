@@ -7,8 +7,8 @@ import {
   resourceTypes,
 } from '@trimaran/protocol'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { emptyImage } from '../src/image.ts'
-import { AclIndexer } from '../src/acl-index.ts'
+import { emptyImage } from '../src/image/image.ts'
+import { AclIndexer } from '../src/security/acl-index.ts'
 import { encodeRecords, encodeSnapshot, MetadataLoader, PersistentMap } from '../src/index.ts'
 
 const settings = { superUsers: new Set(), allowsIfNoAclFound: false }

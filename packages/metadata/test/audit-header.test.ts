@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { api, codecsOf, Reader } from '@trimaran/protocol'
-import { decodeRecords, encodeRecords } from '../src/record-codec.ts'
+import { decodeRecords, encodeRecords } from '../src/records/record-codec.ts'
 
 const stamp = { time: 1_700_000_000_000, node: 1, epoch: 7, motives: [{ reason: 'fenced' }] }
 

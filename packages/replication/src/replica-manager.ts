@@ -15,7 +15,7 @@ import {
   partitionOf,
 } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
-import type { BulkReadScheduler } from './bulk-read-scheduler.ts'
+import type { BulkReadScheduler } from './throttling/bulk-read-scheduler.ts'
 import type { CheckCopyRequest, CheckCopyResponse } from './channels.ts'
 import { ConsumerReads } from './consumer/consumer-reads.ts'
 import { HealthMachine } from './repair.lazy.ts'
@@ -35,12 +35,12 @@ import { LeaderSide } from './leader/leader-side.ts'
 import { Markers } from './leader/markers.ts'
 import { Produces } from './leader/produce.ts'
 import { ReplicaFetches } from './leader/replica-fetch.ts'
-import { LogDirRequests } from './log-dir-requests.ts'
+import { LogDirRequests } from './disks/log-dir-requests.ts'
 import { PartitionTable } from './partition-table.ts'
 import { Partition } from './partition.ts'
 import { configureThrottles, reconfigureReplicas } from './reconfigure.ts'
 import { removalAction, removeLog } from './removal.ts'
-import { type StrayStatus, strayStatuses } from './strays.ts'
+import { type StrayStatus, strayStatuses } from './disks/strays.ts'
 import type { Tiering } from './tier/tiering.ts'
 import type {
   DeleteRecordsResult,

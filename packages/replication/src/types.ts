@@ -27,7 +27,7 @@ import type { BatchHeader, TransactionGuard } from '@trimaran/protocol'
 import type { RecordMemory } from '@trimaran/protocol/connection'
 import type { ControllerChannel, CopyCheckChannel, ReplicaFetchChannel } from './channels.ts'
 import type { LeaderLease } from './leader-lease.ts'
-import type { ReplicationMetrics } from './metrics.ts'
+import type { ReplicationMetrics } from './reporting/metrics.ts'
 import type { PeerReachability } from './peer-reachability.ts'
 
 export interface ReplicaManagerOptions {

@@ -2,7 +2,7 @@ import { TimerQueue } from '@trimaran/common'
 import { SimClock } from '@trimaran/common/testing/sim-clock'
 import { expect, test } from 'vitest'
 import { startedCluster, topicId } from '@trimaran/test-support/replication/replica-cluster'
-import { BulkReadScheduler } from '../src/bulk-read-scheduler.ts'
+import { BulkReadScheduler } from '../src/throttling/bulk-read-scheduler.ts'
 
 const readBytes = 3_200_000
 

@@ -2,7 +2,7 @@ import { runToCompletion } from '@trimaran/common'
 import { SimClock } from '@trimaran/common/testing/sim-clock'
 import { emptyImage } from '@trimaran/metadata'
 import { expect, test } from 'vitest'
-import { LogDirRequests } from '../src/log-dir-requests.ts'
+import { LogDirRequests } from '../src/disks/log-dir-requests.ts'
 
 test('a move that completes between two steps is described in one state', async () => {
   const dirs = ['source', 'target'].map((path, index) => ({

@@ -1,7 +1,7 @@
 import { runToCompletion, sleepFor, TimerQueue } from '@trimaran/common'
 import { SimClock } from '@trimaran/common/testing/sim-clock'
 import { expect, test } from 'vitest'
-import { BulkReadScheduler } from '../src/bulk-read-scheduler.ts'
+import { BulkReadScheduler } from '../src/throttling/bulk-read-scheduler.ts'
 import { FileFetches } from '../src/consumer/file-fetches.ts'
 
 /** One offset stands for a megabyte, so rates are in MB/s. A fetch of 4 MB takes 2 ms. */

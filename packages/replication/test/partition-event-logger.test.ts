@@ -1,6 +1,9 @@
 import { SimClock } from '@trimaran/common/testing/sim-clock'
 import { expect, test } from 'vitest'
-import { PartitionEventLogger, partitionEventsPerIteration } from '../src/partition-event-logger.ts'
+import {
+  PartitionEventLogger,
+  partitionEventsPerIteration,
+} from '../src/reporting/partition-event-logger.ts'
 
 test('an event of thousands of partitions is logged singly for the first ones, and in one line for the rest', () => {
   const clock = new SimClock()

@@ -8,7 +8,7 @@ import { allocatePorts } from '@trimaran/test-support/ports'
 import { scratchDirectory } from '@trimaran/test-support/scratch'
 import { anyPorts, killNodes, NodeProcess } from '@trimaran/test-support/server/node-process'
 import { loadConfig } from '../../config/src/server-config.ts'
-import { formatOrVerifyDirectory } from '../../config/src/data-directory.ts'
+import { formatOrVerifyDirectory } from '../../config/src/directories/data-directory.ts'
 import { probeOwnAddress, waitForBootstrapProof } from '../src/process/bootstrap-proof.ts'
 
 const host = '127.0.0.1'

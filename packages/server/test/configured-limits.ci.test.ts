@@ -4,7 +4,7 @@ import { brokerConfig } from '@trimaran/broker'
 import { loadConfig } from '@trimaran/config/server-config'
 import { emptyImage, Settings } from '@trimaran/metadata'
 import { expect, test } from 'vitest'
-import { ResponseBudget } from '../../listener/src/response-budget.ts'
+import { ResponseBudget } from '../../listener/src/flow-control/response-budget.ts'
 import { QuorumMetadataLog } from '../src/node/quorum/metadata-log.ts'
 import { Nodes } from './support/nodes.ts'
 

@@ -2,7 +2,10 @@ import { setImmediate as nextTurn } from 'node:timers/promises'
 import { afterEach, expect, test } from 'vitest'
 import { concatBytes } from '@trimaran/common'
 import { apis, encodeRequest } from '@trimaran/protocol'
-import { ResponseBudget, FetchReservation } from '../../listener/src/response-budget.ts'
+import {
+  ResponseBudget,
+  FetchReservation,
+} from '../../listener/src/flow-control/response-budget.ts'
 import { KafkaClient } from '@trimaran/test-support/server/kafka-client'
 import { echo, framed, listening, text } from '@trimaran/test-support/listener/listening'
 import { Nodes } from './support/nodes.ts'

@@ -96,7 +96,8 @@ test('a request that throws in the controller stops neither it nor the forwardin
   allowInternalErrors(/injected/)
   const cluster = await start()
   const controller = cluster.controller()
-  const { MutationQuotas } = await import('../../../packages/controller/src/mutation-quotas.ts')
+  const { MutationQuotas } =
+    await import('../../../packages/controller/src/topics/mutation-quotas.ts')
   using spy = vi.spyOn(MutationQuotas.prototype, 'decide').mockImplementation(throwing())
   const topic = { name: 'a', numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] }
   const request = { topics: [topic], timeoutMs: 5000, validateOnly: false }

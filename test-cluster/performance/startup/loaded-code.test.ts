@@ -20,11 +20,11 @@ const loadedBytesMax = { node: 2_970_000, startCluster: 3_200_000 }
 /** Patterns for source paths, built-in modules and the names of generated codecs. */
 const unusedFeatures = {
   'key stores and tokens': /node_modules\/(node-forge|jks-js|jose)\//,
-  TLS: /listener\/src\/tls-listeners|security\/src\/(tls-options|test-certificates)/,
+  TLS: /listener\/src\/tls\/tls-listeners|security\/src\/(tls-options|test-certificates)/,
   SASL: /protocol\/src\/sasl\/(session|plain|scram|oauth)/,
-  'OAUTHBEARER settings': /config\/src\/(bearer-config|strimzi)/,
-  'delegation tokens': /controller\/src\/delegation-tokens/,
-  ACLs: /metadata\/src\/acl-index|protocol\/src\/authorizer/,
+  'OAUTHBEARER settings': /config\/src\/oauth\/(bearer-config|strimzi)/,
+  'delegation tokens': /controller\/src\/security\/delegation-tokens/,
+  ACLs: /metadata\/src\/security\/acl-index|protocol\/src\/authorizer/,
   'inter-node authentication': /link-security\/(link-authenticator|handshake)/,
   'the console': /packages\/(console|web|admin)\/src\/|@bufbuild/,
   'the schema registry': /packages\/(registry|schema)\/src\/|server\/src\/(registry|in-process)\//,

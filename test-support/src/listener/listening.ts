@@ -1,9 +1,9 @@
 import { connect, type Socket } from 'node:net'
 import { afterEach } from 'vitest'
 import { emptyImage } from '@trimaran/metadata'
-import { connectionRules } from '../../../packages/config/src/connection-rules.ts'
+import { connectionRules } from '../../../packages/config/src/limits/connection-rules.ts'
 import { KafkaListener } from '../../../packages/listener/src/kafka-listener.ts'
-import type { ListenerLimits } from '../../../packages/config/src/listener-limits.ts'
+import type { ListenerLimits } from '../../../packages/config/src/limits/listener-limits.ts'
 import type { KafkaListenerOptions } from '../../../packages/listener/src/kafka-listener.ts'
 
 export type Handle = KafkaListenerOptions['handle']

@@ -12,7 +12,7 @@ import {
 } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
 import { ClusterIndex } from '../../../packages/controller/src/cluster-index.ts'
-import { decideTier } from '../../../packages/controller/src/tier.ts'
+import { decideTier } from '../../../packages/controller/src/tier/tier.ts'
 import type { ControllerChannel } from '../../../packages/replication/src/channels.ts'
 
 type Requests = ControllerRequests

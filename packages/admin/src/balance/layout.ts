@@ -5,7 +5,11 @@ import { CliError } from '@trimaran/common/tool'
 import { fetchAuthorizedTopics } from '../client.ts'
 import { registeredBrokers } from '../query-all-nodes.ts'
 import { acceptsReplicas, describeLogDirs, isOnline, type LogDir } from '../log-dirs.ts'
-import { listReassignments, originalReplicas, targetReplicas } from '../reassignments.ts'
+import {
+  listReassignments,
+  originalReplicas,
+  targetReplicas,
+} from '../reassignments/reassignments.ts'
 import { addedReplicas, type PlanInput, type PlannedMove, type TargetBroker } from './planner.ts'
 
 export interface BrokerLayout extends TargetBroker {

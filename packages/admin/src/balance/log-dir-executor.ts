@@ -9,8 +9,8 @@ import {
   logDirMoveProblem,
   logDirMoveStatus,
   requestLogDirMoves,
-} from '../log-dir-moves.ts'
-import { releaseLogDirThrottle, setLogDirThrottle } from '../replication-throttles.ts'
+} from '../reassignments/log-dir-moves.ts'
+import { releaseLogDirThrottle, setLogDirThrottle } from '../reassignments/replication-throttles.ts'
 import type { MoveOptions } from './plan-executor.ts'
 
 const pollIntervalMsMin = 50

@@ -2,7 +2,7 @@
 import { toPartitionName } from '@trimaran/client/partition-name'
 import { CliError } from '@trimaran/common/tool'
 import { formatSize } from '@trimaran/diagnostics/format'
-import { locateReplicas, type LogDirMove } from '../log-dir-moves.ts'
+import { locateReplicas, type LogDirMove } from '../reassignments/log-dir-moves.ts'
 import { acceptsReplicas, type LogDir } from '../log-dirs.ts'
 import { availableBytesOf, type BrokerLayout } from './layout.ts'
 import { addedReplicas, type PlannedMove } from './planner.ts'

@@ -14,14 +14,14 @@ import {
   type ReassignmentState,
   reassignmentState,
   startReassignments,
-} from '../reassignment-control.ts'
-import { listReassignments } from '../reassignments.ts'
+} from '../reassignments/reassignment-control.ts'
+import { listReassignments } from '../reassignments/reassignments.ts'
 import {
   releaseThrottle,
   setThrottleRates,
   setThrottledReplicas,
   distinctTopics,
-} from '../replication-throttles.ts'
+} from '../reassignments/replication-throttles.ts'
 import { describeBrokerLogDirs, readPartitions, type PartitionLayout } from './layout.ts'
 import { addedReplicas, bytesToCopy, type PlannedMove } from './planner.ts'
 

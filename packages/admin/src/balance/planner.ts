@@ -2,7 +2,7 @@
 import { toPartitionName } from '@trimaran/client/partition-name'
 import { CliError, formatCount } from '@trimaran/common/tool'
 import { comparePartitions } from '../partitions.ts'
-import type { PartitionAssignment } from '../reassign-plan.ts'
+import type { PartitionAssignment } from '../reassignments/reassign-plan.ts'
 import { FollowerPairs } from './follower-pairs.ts'
 import { FollowerSwaps } from './follower-swaps.ts'
 import { BrokerLoads, type Item } from './loads.ts'

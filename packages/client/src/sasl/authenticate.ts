@@ -1,8 +1,8 @@
 import { printable } from '@trimaran/common/printable'
 import { apis, errorCodes, errorInfo } from '@trimaran/protocol'
 import { authenticationError, protocolMismatch, SaslRejectedError } from '../errors.ts'
-import { commonVersion, type Handshake, type Versions } from '../handshake.ts'
-import type { BearerLogin, PasswordLogin } from '../security.ts'
+import { commonVersion, type Handshake, type Versions } from '../network/handshake.ts'
+import type { BearerLogin, PasswordLogin } from '../security/security.ts'
 import { SaslFailure, type Mechanism } from './mechanism.ts'
 import { scram } from './scram.ts'
 

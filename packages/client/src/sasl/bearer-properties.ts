@@ -1,7 +1,7 @@
 /** Converts Java and librdkafka client properties to SASL/OAUTHBEARER settings. */
 import { fileURLToPath } from 'node:url'
 import { nonBlank, createSettingsLookup, type Settings } from '@trimaran/security/settings'
-import type { BearerLogin, ClientTls, TokenEndpoint, UnsecuredToken } from '../security.ts'
+import type { BearerLogin, ClientTls, TokenEndpoint, UnsecuredToken } from '../security/security.ts'
 import {
   firstSetting,
   parseBooleanSetting,
@@ -9,7 +9,7 @@ import {
   loadClientTls,
   invalidProperty,
   type PropertyReader,
-} from '../tls-properties.ts'
+} from '../security/tls-properties.ts'
 
 type Options = ReadonlyMap<string, string>
 

@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises'
 import { decodeTextFile } from '@trimaran/common/text-file'
 import { authenticationError } from '../errors.ts'
-import type { BearerLogin, UnsecuredToken } from '../security.ts'
+import type { BearerLogin, UnsecuredToken } from '../security/security.ts'
 import { SaslFailure, type Mechanism } from './mechanism.ts'
 import { getAccessToken, readOrReuseToken } from './token-endpoint.ts'
 

@@ -3,8 +3,8 @@ import { readFile } from 'node:fs/promises'
 import { decodeTextFile } from '@trimaran/common/text-file'
 import { parseJaasConfig, parseJaasFile, type JaasModule } from '@trimaran/security/jaas'
 import { nonBlank } from '@trimaran/security/settings'
-import type { BearerLogin, PasswordLogin } from '../security.ts'
-import { firstSetting, invalidProperty, type PropertyReader } from '../tls-properties.ts'
+import type { BearerLogin, PasswordLogin } from '../security/security.ts'
+import { firstSetting, invalidProperty, type PropertyReader } from '../security/tls-properties.ts'
 import { parseBearerCredentials } from './bearer-properties.ts'
 
 const mechanisms = ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512', 'OAUTHBEARER'] as const

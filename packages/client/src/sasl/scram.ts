@@ -1,7 +1,7 @@
 /** SCRAM (RFC 5802) as Kafka implements it: no channel binding and no SASLprep normalization. */
 import { createHash, createHmac, pbkdf2, randomBytes, timingSafeEqual } from 'node:crypto'
 import { promisify } from 'node:util'
-import type { PasswordLogin } from '../security.ts'
+import type { PasswordLogin } from '../security/security.ts'
 import { SaslFailure, type Mechanism } from './mechanism.ts'
 
 /**

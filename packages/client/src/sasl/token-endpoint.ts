@@ -9,9 +9,9 @@ import {
   proxyErrorPage,
 } from '@trimaran/security/http-errors'
 import { authenticationError, ClientError } from '../errors.ts'
-import { buildTlsOptions } from '../open-socket.ts'
-import type { TokenEndpoint, TokenFile } from '../security.ts'
-import type { TokenSupplier } from '../tls-properties.ts'
+import { buildTlsOptions } from '../network/open-socket.ts'
+import type { TokenEndpoint, TokenFile } from '../security/security.ts'
+import type { TokenSupplier } from '../security/tls-properties.ts'
 
 type TokenSource = TokenEndpoint | TokenSupplier
 

@@ -1,5 +1,5 @@
 import type { ServerConfig } from '../server-config.ts'
-import type { Environment } from '../environment.ts'
+import type { Environment } from '../sources/environment.ts'
 import { ignoredOptionNotices } from './ignored-options.ts'
 import { isJmxExporter, withExporterPorts } from './jmx-exporter.ts'
 import { readJvmOptions } from './options.ts'

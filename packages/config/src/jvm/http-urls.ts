@@ -1,5 +1,5 @@
 import { isWildcardHost } from '@trimaran/common'
-import { hasHttpTls } from '../http-tls.ts'
+import { hasHttpTls } from '../security/http-tls.ts'
 import type { ServerConfig } from '../server-config.ts'
 
 /** Returns log fields that say where a node serves its metrics, or how to enable that. */

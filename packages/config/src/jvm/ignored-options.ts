@@ -1,8 +1,8 @@
 /** Reports the JVM options and agents of a Kafka deployment that have no effect on a node. */
 import { parseSystemProperties } from '@trimaran/security/jaas'
-import type { Environment } from '../environment.ts'
+import type { Environment } from '../sources/environment.ts'
 import type { ConfigNotice } from '../notices.ts'
-import { jaasFileProperty } from '../sasl-sources.ts'
+import { jaasFileProperty } from '../security/sasl-sources.ts'
 import type { ServerConfig } from '../server-config.ts'
 import { metricsUrlFields } from './http-urls.ts'
 import { type JvmOption, optionName } from './options.ts'

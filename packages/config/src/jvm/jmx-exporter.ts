@@ -3,10 +3,10 @@
  * startup, because earlier releases ignored the agent.
  */
 import { type HostPort, isWildcardHost } from '@trimaran/common'
-import { hasHttpTls } from '../http-tls.ts'
+import { hasHttpTls } from '../security/http-tls.ts'
 import type { ConfigNotice } from '../notices.ts'
-import { registryAddresses } from '../registry-listener.ts'
-import { hasSecret } from '../secrets.ts'
+import { registryAddresses } from '../network/registry-listener.ts'
+import { hasSecret } from '../security/secrets.ts'
 import type { ExporterListener, ServerConfig } from '../server-config.ts'
 import { type ExporterFile, readExporterFile } from './exporter-file.ts'
 import { metricsUrlFields } from './http-urls.ts'

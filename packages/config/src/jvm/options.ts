@@ -1,5 +1,5 @@
 import { allOptionVariables } from '@trimaran/security/jaas'
-import type { Environment } from '../environment.ts'
+import type { Environment } from '../sources/environment.ts'
 
 export interface JvmOption {
   readonly variable: string

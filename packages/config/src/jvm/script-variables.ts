@@ -1,5 +1,5 @@
 /** Selects the JVM options that `kafka-server-start` passes to its node. */
-import type { Environment } from '../environment.ts'
+import type { Environment } from '../sources/environment.ts'
 import { isHandled } from './ignored-options.ts'
 import { optionName, readJvmOptions } from './options.ts'
 

@@ -10,7 +10,7 @@ import {
   isBrokerActive,
   type RecordCause,
 } from '@trimaran/metadata'
-import { hasSameLogDirs } from '../brokers.ts'
+import { hasSameLogDirs } from '../brokers/brokers.ts'
 import type { RecentEvents } from './recent-events.ts'
 import { aboutNode, type EventCollector } from './event-collector.ts'
 

@@ -1,6 +1,6 @@
 /** Describes administrative changes: topics, configs, mirrors, reassignments and security. */
 import type { ConfigChangeFacts } from '@trimaran/common'
-import { affectedNodeOf, type HistoryEvent } from '../node-outages.ts'
+import { affectedNodeOf, type HistoryEvent } from '../history/node-outages.ts'
 import {
   pluralize,
   formatDuration,

@@ -1,6 +1,6 @@
 /** Describes events that affect producers, groups and transactions. */
 import type { GroupMemberFacts, RebalanceFacts } from '@trimaran/common'
-import type { HistoryEvent } from '../node-outages.ts'
+import type { HistoryEvent } from '../history/node-outages.ts'
 import {
   pluralize,
   formatDuration,

@@ -1,5 +1,5 @@
 /** Types shared by the describers, which turn each kind of journal event into readable text. */
-import type { HistoryEvent } from '../node-outages.ts'
+import type { HistoryEvent } from '../history/node-outages.ts'
 import { displayName } from '../format.ts'
 
 export type Severity = 'good' | 'plain' | 'warn' | 'bad'

@@ -1,5 +1,5 @@
 /** Describes the faults that a chaos run or `trimaran lab` injected into a node. */
-import { affectedNodeOf } from '../node-outages.ts'
+import { affectedNodeOf } from '../history/node-outages.ts'
 import { displayName } from '../format.ts'
 import type { EventOfKind, KindsOf, Describers } from './description.ts'
 

@@ -1,6 +1,6 @@
 /** Describes events about nodes, their disks and the quorum. */
 import { isShortStall } from '@trimaran/journal/stalls'
-import { affectedNodeOf, type HistoryEvent } from '../node-outages.ts'
+import { affectedNodeOf, type HistoryEvent } from '../history/node-outages.ts'
 import { diskName, diskOf } from '../disk-names.ts'
 import {
   capitalizeFirst,

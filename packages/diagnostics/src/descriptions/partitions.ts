@@ -1,6 +1,6 @@
 /** Describes events about leaders, replicas and their logs. */
 import { displayPath } from '../disk-names.ts'
-import { affectedNodeOf } from '../node-outages.ts'
+import { affectedNodeOf } from '../history/node-outages.ts'
 import {
   capitalizeFirst,
   pluralize,

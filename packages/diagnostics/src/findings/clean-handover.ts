@@ -4,10 +4,10 @@
  * does a follower that had replicated that tail.
  */
 import type { NodeId } from '@trimaran/common'
-import { sharesPartition } from '../causes.ts'
-import type { HistoryEvent } from '../event-history.ts'
-import { affectedNodeOf } from '../node-outages.ts'
-import { lastEventsCovering } from '../partition-cover.ts'
+import { sharesPartition } from '../history/causes.ts'
+import type { HistoryEvent } from '../history/event-history.ts'
+import { affectedNodeOf } from '../history/node-outages.ts'
+import { lastEventsCovering } from '../history/partition-cover.ts'
 
 const isHandover = ({ kind, facts }: HistoryEvent): boolean =>
   kind === 'partition.leader' && facts.reason === 'controlledShutdown' && facts.rule === 'isr'

@@ -4,10 +4,10 @@
  * strays restore` can produce them again.
  */
 import { dataLossReportWindowMs } from '@trimaran/common'
-import { sharesPartition } from '../causes.ts'
+import { sharesPartition } from '../history/causes.ts'
 import { mergeEvents } from '../incidents.ts'
 import { isAboutPartition } from '@trimaran/journal/partition-ranges'
-import type { HistoryEvent } from '../event-history.ts'
+import type { HistoryEvent } from '../history/event-history.ts'
 import { partitionsWhere, type ClusterState } from '../cluster-state.ts'
 import { pluralize, partitionCount, formatPartitions, userTopicsFirst } from '../format.ts'
 import type { Remedies, Remedy } from '../remedies.ts'

@@ -2,7 +2,7 @@
  * The health rules for disks that are full, filling, slow or hung. Each returns a description of
  * the problem with suggested fixes (`remedies`), or null.
  */
-import type { Condition, ConditionKind } from '../conditions.ts'
+import type { Condition, ConditionKind } from '../history/conditions.ts'
 import { diskName, diskOf, diskStateText, includesDisk, type NodeDisk } from '../disk-names.ts'
 import { isLogDirFull } from '../health-snapshot.ts'
 import { activeConditions, type ClusterState } from '../cluster-state.ts'

@@ -5,12 +5,12 @@
  * and `fragile` reduced redundancy.
  */
 import type { NodeId, TopicPartitions } from '@trimaran/common'
-import { sharesPartition } from '../causes.ts'
-import type { Condition, ConditionKind } from '../conditions.ts'
+import { sharesPartition } from '../history/causes.ts'
+import type { Condition, ConditionKind } from '../history/conditions.ts'
 import { diskOf, includesDisk, type NodeDisk, type OfflineLogDir } from '../disk-names.ts'
 import { isAtMinIsr } from '../partition-health.ts'
 import type { Remedies, Remedy } from '../remedies.ts'
-import type { HistoryEvent } from '../event-history.ts'
+import type { HistoryEvent } from '../history/event-history.ts'
 import { activeConditions, partitionsWhere, type ClusterState } from '../cluster-state.ts'
 import { capitalizeFirst, formatNodeList, isInternalTopic, partitionsWithVerb } from '../format.ts'
 

@@ -4,7 +4,7 @@
  */
 import type { NodeId } from '@trimaran/common'
 import type { ClusterState } from '../cluster-state.ts'
-import type { HistoryEvent } from '../event-history.ts'
+import type { HistoryEvent } from '../history/event-history.ts'
 import {
   abbreviatedList,
   displayName,
@@ -14,7 +14,7 @@ import {
   pluralize,
   sortedUnique,
 } from '../format.ts'
-import { affectedNodeOf } from '../node-outages.ts'
+import { affectedNodeOf } from '../history/node-outages.ts'
 import { type HealthRule, nodesWithVerb } from './finding.ts'
 
 /** Long enough for several scrapes, and for an operator who was alerted to see the finding. */

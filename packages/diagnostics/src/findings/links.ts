@@ -9,7 +9,7 @@ import {
 } from '../broken-links.ts'
 import { partitionsWhere } from '../cluster-state.ts'
 import { partitionsWithVerb } from '../format.ts'
-import { affectedNodeOf } from '../node-outages.ts'
+import { affectedNodeOf } from '../history/node-outages.ts'
 import { type HealthRule, nodeConditionEvents } from './finding.ts'
 
 export const linkDown: HealthRule = (cluster, remedies) => {

@@ -3,11 +3,11 @@
  * attribute a problem to such a directory.
  */
 import type { TopicPartitions } from '@trimaran/common'
-import { sharesPartition } from '../causes.ts'
+import { sharesPartition } from '../history/causes.ts'
 import { activeConditions, type ClusterState, partitionsWhere } from '../cluster-state.ts'
 import { diskOf, diskStateText, includesDisk, type OfflineLogDir } from '../disk-names.ts'
-import type { HistoryEvent } from '../event-history.ts'
-import { affectedNodeOf } from '../node-outages.ts'
+import type { HistoryEvent } from '../history/event-history.ts'
+import { affectedNodeOf } from '../history/node-outages.ts'
 import { partitionsWithVerb } from '../format.ts'
 import {
   diskConditionEvents,

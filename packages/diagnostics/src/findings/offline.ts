@@ -1,10 +1,10 @@
 /** The health rule for partitions without a leader. */
 import type { NodeId } from '@trimaran/common'
 import { isMigrating, uncleanElectionAlternatives } from '@trimaran/metadata/mirror'
-import { affectedNodeOf } from '../node-outages.ts'
+import { affectedNodeOf } from '../history/node-outages.ts'
 import type { PartitionSnapshot } from '../health-snapshot.ts'
 import { isOffline } from '../partition-health.ts'
-import type { HistoryEvent } from '../event-history.ts'
+import type { HistoryEvent } from '../history/event-history.ts'
 import type { ClusterState } from '../cluster-state.ts'
 import {
   sortedUnique,

@@ -3,10 +3,10 @@
  * records that a replica saved to a stray directory before it truncated them.
  */
 import type { NodeId, TopicPartitions } from '@trimaran/common'
-import { sharesPartition } from '../causes.ts'
+import { sharesPartition } from '../history/causes.ts'
 import type { ReplicaProblem } from '../health-snapshot.ts'
 import { isAboutPartition, toPartitionRanges } from '@trimaran/journal/partition-ranges'
-import type { HistoryEvent } from '../event-history.ts'
+import type { HistoryEvent } from '../history/event-history.ts'
 import { partitionsWhere, type ClusterState } from '../cluster-state.ts'
 import {
   sortedUnique,

@@ -1,9 +1,9 @@
 /** Determines whether the records that replicas have truncated are back in their partitions. */
 import type { About } from '@trimaran/common'
 import { isAboutPartition } from '@trimaran/journal/partition-ranges'
-import { sharesPartition } from '../causes.ts'
+import { sharesPartition } from '../history/causes.ts'
 import type { ClusterState } from '../cluster-state.ts'
-import type { HistoryEvent } from '../event-history.ts'
+import type { HistoryEvent } from '../history/event-history.ts'
 import { partitionCount } from '../format.ts'
 import { collectReplicaProblems, groupProblemsByTopic } from './replicas.ts'
 

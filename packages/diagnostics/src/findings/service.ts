@@ -4,9 +4,9 @@
  */
 import type { NodeId, TopicPartitions } from '@trimaran/common'
 import { brokenLinksText, reportedLinks } from '../broken-links.ts'
-import { sharesPartition } from '../causes.ts'
+import { sharesPartition } from '../history/causes.ts'
 import type { Remedies, Remedy } from '../remedies.ts'
-import type { HistoryEvent } from '../event-history.ts'
+import type { HistoryEvent } from '../history/event-history.ts'
 import { activeConditions, partitionsWhere, type ClusterState } from '../cluster-state.ts'
 import {
   sortedUnique,

@@ -1,6 +1,6 @@
 import type { NodeId } from '@trimaran/common'
-import type { EventHistory, HistoryEvent } from '../event-history.ts'
-import { affectedNodeOf } from '../node-outages.ts'
+import type { EventHistory, HistoryEvent } from '../history/event-history.ts'
+import { affectedNodeOf } from '../history/node-outages.ts'
 
 /**
  * True if the node has restarted since `sinceMs`, and had synced every acks=all write that it

@@ -3,11 +3,11 @@
  * list has entries.
  */
 import { dataLossReportWindowMs, type NodeId } from '@trimaran/common'
-import { affectedNodeOf } from '../node-outages.ts'
-import { sharesPartition } from '../causes.ts'
+import { affectedNodeOf } from '../history/node-outages.ts'
+import { sharesPartition } from '../history/causes.ts'
 import type { NodeSnapshot } from '../health-snapshot.ts'
 import { mergeEvents } from '../incidents.ts'
-import type { EventHistory, HistoryEvent } from '../event-history.ts'
+import type { EventHistory, HistoryEvent } from '../history/event-history.ts'
 import type { ClusterState } from '../cluster-state.ts'
 import { formatNodeList, formatPartitions } from '../format.ts'
 import { isHandoverEvidence, keptRecordsSinceHandover } from './clean-handover.ts'

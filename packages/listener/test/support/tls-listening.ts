@@ -5,7 +5,7 @@ import {
   createCertificateAuthority,
   issueCertificate,
 } from '@trimaran/security/test-certificates'
-import { TlsListeners, type TlsListenersOptions } from '../../src/tls-listeners.ts'
+import { TlsListeners, type TlsListenersOptions } from '../../src/tls/tls-listeners.ts'
 import {
   Client,
   framed,

@@ -1,6 +1,6 @@
 import { type HostPort, isWildcardHost } from '@trimaran/common'
-import type { BrokerImage, Image } from '../image-types.ts'
-import { configKey } from '../image.ts'
+import type { BrokerImage, Image } from '../image/image-types.ts'
+import { configKey } from '../image/image.ts'
 
 /**
  * A broker's `advertised.listeners` can be changed dynamically, as in Kafka with ZooKeeper, because

@@ -1,5 +1,5 @@
 import { ClusterError } from '@trimaran/common'
-import type { ConfigResourceType } from '../records.ts'
+import type { ConfigResourceType } from '../records/records.ts'
 import { parseHostCounts } from './connection-limits.ts'
 import { parseOffsetReset } from './offset-reset.ts'
 

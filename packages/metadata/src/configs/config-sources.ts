@@ -1,6 +1,6 @@
 import type { BrokerId } from '@trimaran/common'
-import { configKey, noConfigs } from '../image.ts'
-import type { Image } from '../image-types.ts'
+import { configKey, noConfigs } from '../image/image.ts'
+import type { Image } from '../image/image-types.ts'
 import { parseConfigValue } from './config-def.ts'
 import { brokerConfigs } from './config-tables.ts'
 

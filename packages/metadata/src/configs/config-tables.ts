@@ -1,4 +1,4 @@
-import type { ConfigResourceType } from '../records.ts'
+import type { ConfigResourceType } from '../records/records.ts'
 import { coreConfigs } from './broker-config-table.ts'
 import { type ConfigDef, parseTable } from './config-def.ts'
 import { groupAndRemoteConfigs } from './group-config-table.ts'

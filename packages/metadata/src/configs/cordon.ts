@@ -1,6 +1,6 @@
 import type { BrokerId } from '@trimaran/common'
-import { configKey } from '../image.ts'
-import type { BrokerImage, Image } from '../image-types.ts'
+import { configKey } from '../image/image.ts'
+import type { BrokerImage, Image } from '../image/image-types.ts'
 
 /**
  * A cordoned log directory keeps its replicas but gets no new ones (KIP-1066). The value is a list

@@ -1,6 +1,6 @@
 /** The configs of a share group's dead-letter queue (KIP-1191). */
-import { configKey } from '../image.ts'
-import type { Image } from '../image-types.ts'
+import { configKey } from '../image/image.ts'
+import type { Image } from '../image/image-types.ts'
 
 export const deadLetterTopicKey = 'errors.deadletterqueue.topic.name'
 export const deadLetterCopyKey = 'errors.deadletterqueue.copy.record.enable'

@@ -1,9 +1,9 @@
 import { WeakPairCache, type BrokerId } from '@trimaran/common'
 import { isStaticAccessControlConfig } from './static-access-control-configs.ts'
-import { configKey, noConfigs } from '../image.ts'
-import type { Image } from '../image-types.ts'
-import { defaultMinIsr, reportedMinIsr, unconfiguredMinIsr } from '../min-isr.ts'
-import { defaultReplicationFactor, internalTopicKeys } from '../replication-defaults.ts'
+import { configKey, noConfigs } from '../image/image.ts'
+import type { Image } from '../image/image-types.ts'
+import { defaultMinIsr, reportedMinIsr, unconfiguredMinIsr } from '../partitions/min-isr.ts'
+import { defaultReplicationFactor, internalTopicKeys } from '../partitions/replication-defaults.ts'
 import { advertisedListenersKey } from './advertised-listeners.ts'
 import { type ConfigDef, normalizeConfigValue, configTypeIds } from './config-def.ts'
 import {

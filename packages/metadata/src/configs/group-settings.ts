@@ -3,8 +3,8 @@
  * the broker's bounds, or else the broker's values.
  */
 import { type BrokerId, must } from '@trimaran/common'
-import { configKey, noConfigs } from '../image.ts'
-import type { Image } from '../image-types.ts'
+import { configKey, noConfigs } from '../image/image.ts'
+import type { Image } from '../image/image-types.ts'
 import { parseConfigValueOrThrow, type ConfigValue, parseConfigValue } from './config-def.ts'
 import { type BrokerConfigLayer, configSources, collectSynonyms } from './config-sources.ts'
 import { brokerConfigDef } from './config-tables.ts'

@@ -1,5 +1,5 @@
 import { type BrokerId, WeakPairCache } from '@trimaran/common'
-import type { Image } from '../image-types.ts'
+import type { Image } from '../image/image-types.ts'
 import { type BrokerConfigLayer, brokerConfigLayers } from './config-sources.ts'
 
 type Values = ReadonlyMap<string, string>

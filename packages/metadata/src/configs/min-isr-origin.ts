@@ -2,9 +2,9 @@
  * Records who chose a stored `min.insync.replicas`, so that the controller can maintain the values
  * that no administrator set.
  */
-import { configKey } from '../image.ts'
-import type { Image } from '../image-types.ts'
-import type { ConfigRecord } from '../records.ts'
+import { configKey } from '../image/image.ts'
+import type { Image } from '../image/image-types.ts'
+import type { ConfigRecord } from '../records/records.ts'
 import { controllerStatePrefix } from './shared-settings.ts'
 
 export const minIsrKey = 'min.insync.replicas'

@@ -3,9 +3,9 @@
  * explicitly, so a value takes effect whether it is in a broker's file or in the controller's.
  */
 import { WeakPairCache } from '@trimaran/common'
-import { configKey, noConfigs } from '../image.ts'
-import type { Image } from '../image-types.ts'
-import type { SharedSettings } from '../records.ts'
+import { configKey, noConfigs } from '../image/image.ts'
+import type { Image } from '../image/image-types.ts'
+import type { SharedSettings } from '../records/records.ts'
 
 type Properties = ReadonlyMap<string, string>
 

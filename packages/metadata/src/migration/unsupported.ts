@@ -7,7 +7,7 @@ import { parseConfigValue } from '../configs/config-def.ts'
 import { configDefOf } from '../configs/config-tables.ts'
 import { cordonedLogDirsKey } from '../configs/cordon.ts'
 import { dynamicSecurityProblem } from '../configs/dynamic-security.ts'
-import type { ConfigResourceType } from '../records.ts'
+import type { ConfigResourceType } from '../records/records.ts'
 import { planError, type PlanIssue, planWarning } from './plan-issues.ts'
 
 /**

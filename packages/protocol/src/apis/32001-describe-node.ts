@@ -253,7 +253,7 @@ const topic = struct({
   remoteBytes: tagged(21, '0+', int64, -1),
   /** The replicas that reassignments are adding to the partitions led by this node. */
   addingReplicas: tagged(22, '0+', array(struct({ partition: int32, nodes: array(int32) }))),
-  /** See `TopicMirror` in `metadata/src/mirror.ts`. Null for an ordinary topic. */
+  /** See `TopicMirror` in `metadata/src/mirroring/mirror.ts`. Null for an ordinary topic. */
   mirror: tagged(23, '0+', nullable(mirror), null),
 })
 

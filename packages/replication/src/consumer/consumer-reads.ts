@@ -27,7 +27,7 @@ import type { DelayedFetch } from '../partition-waiters.ts'
 import type { Partition } from '../partition.ts'
 import type { RequestStall } from '../stalls/failure-streaks.ts'
 import { FetchStalls } from '../stalls/fetch-stalls.ts'
-import type { StorageErrors } from '../storage-errors.ts'
+import type { StorageErrors } from '../disks/storage-errors.ts'
 import type {
   FetchPartition,
   FetchRequest,

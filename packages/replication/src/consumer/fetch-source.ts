@@ -2,7 +2,7 @@
 import type { Offset, Steps } from '@trimaran/common'
 import type { Fetched, FetchLimits } from '@trimaran/log'
 import type { Partition } from '../partition.ts'
-import type { StalledDirs } from '../stalled-dirs.ts'
+import type { StalledDirs } from '../disks/stalled-dirs.ts'
 import type { FetchRequest, FetchResult, Isolation } from '../types.ts'
 
 /**

@@ -1,6 +1,6 @@
 import { regionBytesMin } from '@trimaran/log'
 import { FileFetch } from '../file-fetch.ts'
-import type { StalledDirs } from '../stalled-dirs.ts'
+import type { StalledDirs } from '../disks/stalled-dirs.ts'
 import type { FetchPartition, FetchRequest, Requester } from '../types.ts'
 import { type FindDiskRead, totalBytesMaxOf, usesVerificationWindow } from './response-loader.ts'
 

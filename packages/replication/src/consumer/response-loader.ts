@@ -1,7 +1,7 @@
 import type { Offset } from '@trimaran/common'
 import { type PartitionLog, regionBytesMin } from '@trimaran/log'
 import { FileFetch } from '../file-fetch.ts'
-import type { StalledDirs } from '../stalled-dirs.ts'
+import type { StalledDirs } from '../disks/stalled-dirs.ts'
 import type { FetchPartition, FetchRequest } from '../types.ts'
 
 /**

@@ -17,7 +17,7 @@ import type {
 import type { Services } from '../services.ts'
 import type { Flusher } from '../flusher.ts'
 import type { Partition } from '../partition.ts'
-import { isThrottledReplica } from '../replication-throttle.ts'
+import { isThrottledReplica } from '../throttling/replication-throttle.ts'
 import type { PartitionName } from '../types.ts'
 import { FetchPipeline } from './fetch-pipeline.ts'
 import { FollowedPartition } from './followed-partition.ts'

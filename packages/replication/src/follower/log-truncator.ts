@@ -2,7 +2,7 @@ import { ClusterError, type Offset } from '@trimaran/common'
 import type { ProducerStates, TruncationOptions, QuarantinedTail } from '@trimaran/log'
 import type { Services } from '../services.ts'
 import type { Partition } from '../partition.ts'
-import { aboutReplica } from '../replica-events.ts'
+import { aboutReplica } from '../reporting/replica-events.ts'
 import type { FollowerState } from './follower-state.ts'
 
 export type LogTruncatorServices = Services<

@@ -1,7 +1,7 @@
 import { ClusterError } from '@trimaran/common'
 import type { LogDirectory, LogDirs, PartitionLog } from '@trimaran/log'
 import type { PartitionImage } from '@trimaran/metadata'
-import { jbodOf } from '../log-dirs.ts'
+import { jbodOf } from '../disks/log-dirs.ts'
 import type { Partition } from '../partition.ts'
 import type { UnverifiedMarker } from '../types.ts'
 

@@ -2,7 +2,7 @@ import { ClusterError, emptyBytes, type LeaderEpoch, noEpoch } from '@trimaran/c
 import type { PartitionLog } from '@trimaran/log'
 import { errorCodes } from '@trimaran/protocol'
 import type { ReplicaFetchRequest, ReplicaFetchResponse, ReplicaFetchResult } from '../channels.ts'
-import { isThrottledReplica } from '../replication-throttle.ts'
+import { isThrottledReplica } from '../throttling/replication-throttle.ts'
 import type { Services } from '../services.ts'
 import { findDivergingEpoch } from '../epoch-ends.ts'
 import { responseBytesMax } from '../fetch-limits.ts'

@@ -15,7 +15,7 @@ import type { Services } from '../services.ts'
 import type { Flusher } from '../flusher.ts'
 import type { LeaderSide } from '../leader/leader-side.ts'
 import type { Partition } from '../partition.ts'
-import { aboutReplica } from '../replica-events.ts'
+import { aboutReplica } from '../reporting/replica-events.ts'
 import { Cleaner, type CleanerServices } from './cleaner.ts'
 
 type Context = Services<

@@ -11,7 +11,7 @@ import type { Services } from '../services.ts'
 import type { LeaderState } from '../leader/leader-state.ts'
 import type { ReplicaProgress } from '../leader/replica-progress.ts'
 import type { Partition } from '../partition.ts'
-import { aboutReplica } from '../replica-events.ts'
+import { aboutReplica } from '../reporting/replica-events.ts'
 import { decide } from './decision-table.ts'
 import { type IsrRemovals, leaderRemovalPlan, type RemovalPlan } from './isr-removals.ts'
 

@@ -13,7 +13,11 @@ import type { ManagerServices } from '../create-services.ts'
 import type { Services } from '../services.ts'
 import { roleIn } from '../isr.ts'
 import type { Partition } from '../partition.ts'
-import { aboutReplica, replicaOfflineEvent, unopenableLogEvent } from '../replica-events.ts'
+import {
+  aboutReplica,
+  replicaOfflineEvent,
+  unopenableLogEvent,
+} from '../reporting/replica-events.ts'
 import type { PartitionName } from '../types.ts'
 import { CopyCheckServer } from './copy-check-server.ts'
 import { limitPolls } from './copy-survey.ts'

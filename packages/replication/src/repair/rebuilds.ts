@@ -1,6 +1,6 @@
 import { backoffMs, partitionKey, unlimitedCapacity } from '@trimaran/common'
 import type { CorruptLog, LogDirectory, LogDirs } from '@trimaran/log'
-import { directoriesOf } from '../log-dirs.ts'
+import { directoriesOf } from '../disks/log-dirs.ts'
 import type { Services } from '../services.ts'
 import type { PartitionName } from '../types.ts'
 import type { RebuildConditions } from './decision-table.ts'

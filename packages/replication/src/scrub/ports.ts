@@ -1,7 +1,7 @@
 import type { Clock, LogEvent, Offset, TopicId } from '@trimaran/common'
 import type { LogDirectory, LogDirs } from '@trimaran/log'
 import type { privateApis, ResponseOf } from '@trimaran/protocol'
-import type { BulkReadScheduler } from '../bulk-read-scheduler.ts'
+import type { BulkReadScheduler } from '../throttling/bulk-read-scheduler.ts'
 import type { HostedPartition, PartitionName } from '../types.ts'
 
 export interface ScrubConfig {

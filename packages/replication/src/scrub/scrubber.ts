@@ -1,5 +1,5 @@
 import { bean, type MetricsRegistry } from '@trimaran/common/metrics'
-import { directoriesOf } from '../log-dirs.ts'
+import { directoriesOf } from '../disks/log-dirs.ts'
 import { loadCheckpoint, saveCheckpoint } from './checkpoint.ts'
 import { DamagedLogs } from './damaged-logs.ts'
 import { ScrubPass } from './pass.ts'

@@ -6,7 +6,7 @@ import { readNewestSnapshot } from '@trimaran/tiering/audit/newest-snapshot'
 import type { TierContext } from '@trimaran/tiering/context'
 import { isInTier, isRestoredManifest } from '@trimaran/tiering/format/keys'
 import type { Services } from '../services.ts'
-import { aboutReplica } from '../replica-events.ts'
+import { aboutReplica } from '../reporting/replica-events.ts'
 import { FollowerState } from '../follower/follower-state.ts'
 import {
   LogTruncator,

@@ -8,7 +8,7 @@ import { type BrokerId, ClusterError, type Offset } from '@trimaran/common'
 import type { PartitionLog } from '@trimaran/log'
 import { sizeBetween } from '@trimaran/log/tiering'
 import type { TierContext } from '@trimaran/tiering/context'
-import type { FullDisks } from '../full-disks.ts'
+import type { FullDisks } from '../disks/full-disks.ts'
 import type { ReplicaProgress } from '../leader/replica-progress.ts'
 import type { Partition } from '../partition.ts'
 

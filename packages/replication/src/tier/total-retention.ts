@@ -13,7 +13,7 @@ import {
   isExpired,
 } from '@trimaran/tiering/upload/remote-retention'
 import type { Partition } from '../partition.ts'
-import { aboutReplica } from '../replica-events.ts'
+import { aboutReplica } from '../reporting/replica-events.ts'
 
 /**
  * Applies `retention.ms` and `retention.bytes` to the whole log of a tiered partition, local and

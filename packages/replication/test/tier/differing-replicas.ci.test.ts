@@ -1,6 +1,6 @@
 import { apis, forEachBatch } from '@trimaran/protocol'
 import { describe, expect, test, vi } from 'vitest'
-import { FullDisks } from '../../src/full-disks.ts'
+import { FullDisks } from '../../src/disks/full-disks.ts'
 import { tieredPartition, unavailable } from '@trimaran/test-support/replication/tiered-partition'
 
 const separateUploads = ['0-5', '5-10', '10-15', '15-20']

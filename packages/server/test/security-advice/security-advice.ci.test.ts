@@ -76,7 +76,7 @@ test('each message with such advice has a case, or has been reviewed', async () 
 })
 
 test.for([
-  ['config/src/known-keys.ts', '`${key}: ${text} is a Java class; remove the key`'],
+  ['config/src/keys/known-keys.ts', '`${key}: ${text} is a Java class; remove the key`'],
   ['security/src/tls-versions.ts', "'no suite works; add one, ' +\n 'or remove the key'"],
   ['server/src/node.ts', "'the peer is in plaintext. Set node.link.security=accept.'"],
 ])('new advice in %s is found', ([path, source]) => {

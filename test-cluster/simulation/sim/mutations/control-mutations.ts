@@ -1,9 +1,9 @@
 import { at, type Mutation, testIn } from './mutation.ts'
 
-const alterPartition = at('controller/src/alter-partition.ts')
-const reassignments = at('controller/src/reassignments.ts')
+const alterPartition = at('controller/src/partitions/alter-partition.ts')
+const reassignments = at('controller/src/reassignments/reassignments.ts')
 const controller = at('controller/src/controller.ts')
-const brokers = at('controller/src/brokers.ts')
+const brokers = at('controller/src/brokers/brokers.ts')
 const quorum = at('raft/src/quorum.ts')
 const view = at('raft/src/log-view.ts')
 const leading = at('raft/src/replication.ts')

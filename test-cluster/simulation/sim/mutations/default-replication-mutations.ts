@@ -7,14 +7,19 @@ export const defaultReplicationMutations = {
   defaultMinIsrIsOne: {
     row: null,
     rule: 'an unconfigured min.insync.replicas is 1, however many replicas a partition has',
-    edits: [at('metadata/src/min-isr.ts')('>= fullReplicationFactor ? 2 : 1', '>= 0 ? 1 : 1')],
+    edits: [
+      at('metadata/src/partitions/min-isr.ts')('>= fullReplicationFactor ? 2 : 1', '>= 0 ? 1 : 1'),
+    ],
     test: defaultsTest('only a partition with three replicas stops committing with one in sync'),
   },
   defaultedTopicsNeverGrow: {
     row: null,
     rule: 'a topic that was created before the other brokers joined keeps its one replica',
     edits: [
-      at('controller/src/replication-factors.ts')('partition.replicas.length >= factor', 'true'),
+      at('controller/src/topics/replication-factors.ts')(
+        'partition.replicas.length >= factor',
+        'true',
+      ),
     ],
     test: defaultsTest('defaulted topics gain replicas, and topics with a chosen factor do not'),
   },

@@ -4,7 +4,7 @@ const unreadable = at('replication/src/repair/health-machine.ts')
 const corrupted = at('replication/src/repair/copy-survey.ts')
 const headers = at('log/src/segment/header-validator.ts')
 const situations = at('replication/src/repair/situations.ts')
-const hungDisks = at('controller/src/hung-disks.ts')
+const hungDisks = at('controller/src/brokers/hung-disks.ts')
 const readErrorTest = testIn('server/test/read-errors.ci.test.ts')
 
 export const diskMutations = {

@@ -25,7 +25,10 @@ export const handoverMutations = {
     row: null,
     rule: 'a stopping leader without a complete successor is replaced anyway',
     edits: [
-      at('controller/src/partition-changes.ts')('isLeaderStopping !== true || unclean', 'true'),
+      at('controller/src/partitions/partition-changes.ts')(
+        'isLeaderStopping !== true || unclean',
+        'true',
+      ),
     ],
     focus: 'maintenance',
   },

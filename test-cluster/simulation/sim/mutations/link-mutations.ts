@@ -50,7 +50,12 @@ export const linkMutations = {
   rebalancesUnreplicated: {
     row: null,
     rule: 'the leader rebalance replaces a leader that has skipped its followers',
-    edits: [at('controller/src/elections.ts')('electsIncompleteReplica(cluster, record)', 'false')],
+    edits: [
+      at('controller/src/partitions/elections.ts')(
+        'electsIncompleteReplica(cluster, record)',
+        'false',
+      ),
+    ],
     isBeyondSeeds: true,
     test: leaseTest('the leader rebalance waits while the current leader skips its followers'),
   },

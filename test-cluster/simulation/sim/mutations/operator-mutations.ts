@@ -7,7 +7,7 @@ const losses = at('log/src/directory/losses.ts')
 const directoryNames = at('log/src/directory/directory-names.ts')
 const sealedSegments = at('log/src/recovery/sealed-segments.ts')
 const situations = at('replication/src/repair/situations.ts')
-const comparedCopies = at('controller/src/recovery-election.ts')
+const comparedCopies = at('controller/src/partitions/recovery-election.ts')
 const cuts = at('replication/src/follower/log-truncator.ts')
 
 /** These mutations reproduce former Trimaran bugs that only operator actions trigger. */

@@ -179,7 +179,7 @@ export const replicationMutations = {
       leader('fetch.brokerEpoch < replica.brokerEpoch', 'fetch.brokerEpoch < -1'),
       leader('broker?.epoch === brokerEpoch &&', 'broker !== undefined && brokerEpoch >= 0 &&'),
       {
-        file: 'controller/src/alter-partition.ts',
+        file: 'controller/src/partitions/alter-partition.ts',
         find: 'return member.brokerEpoch === broker?.epoch',
         replace: 'return broker !== undefined',
       },

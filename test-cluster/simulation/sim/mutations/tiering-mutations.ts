@@ -1,6 +1,6 @@
 import { at, type Edit, type Mutation } from './mutation.ts'
 
-const controller = at('controller/src/tier.ts')
+const controller = at('controller/src/tier/tier.ts')
 const localRetention = at('replication/src/tier/local-retention.ts')
 const bootstrap = at('replication/src/tier/replica-bootstrap.ts')
 const upload = at('tiering/src/upload/segment-upload.ts')

@@ -1,5 +1,5 @@
-import type { electLeader } from '../../../../packages/controller/src/partition-state-machine.ts'
-import type { ReplicaLog } from '../../../../packages/controller/src/replica-reports.ts'
+import type { electLeader } from '../../../../packages/controller/src/partitions/partition-state-machine.ts'
+import type { ReplicaLog } from '../../../../packages/controller/src/partitions/replica-reports.ts'
 import {
   type Bounds,
   commonLength,
