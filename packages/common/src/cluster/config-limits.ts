@@ -2,7 +2,8 @@ const MiB = 1024 * 1024
 
 /**
  * Constants that restrict the effect of a supported config. Each has a row in
- * `config/src/keys/config-caps.ts`, from which nodes log their warnings and the reference is generated.
+ * `config/src/keys/config-caps.ts`, from which nodes log their warnings and the reference is
+ * generated.
  */
 export const configLimits = {
   /**

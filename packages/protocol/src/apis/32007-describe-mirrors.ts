@@ -1,8 +1,8 @@
 import { api, array, int16, int32, nullable, string, struct, uuid } from '../schema.ts'
 
 /**
- * DescribeMirrors, a private API, returns mirror states (metadata/src/mirroring/mirror.ts). The broker first
- * catches up with the controller.
+ * DescribeMirrors, a private API, returns mirror states (metadata/src/mirroring/mirror.ts). The
+ * broker first catches up with the controller.
  */
 export const describeMirrors = api({
   key: 32_007,

@@ -4,9 +4,9 @@ import type { Field, Fields } from '@trimaran/metadata/message-fields'
 import { ProtoWriter } from './proto-writer.ts'
 
 /**
- * Compiles protobuf codecs from the tables of `metadata/src/requests/message-fields.ts`. All numbers are
- * `sint64`, read without Long; `bytes` are views of the frame. As usual in protobuf, fields with
- * default values are omitted.
+ * Compiles protobuf codecs from the tables of `metadata/src/requests/message-fields.ts`. All
+ * numbers are `sint64`, read without Long; `bytes` are views of the frame. As usual in protobuf,
+ * fields with default values are omitted.
  */
 export type Writer = ProtoWriter
 export type Reader = protobuf.Reader
