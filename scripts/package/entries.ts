@@ -34,6 +34,8 @@ function findProcesses(): ReadonlyMap<string, string> {
     ['main', join(root, 'packages/cli/src/main.ts')],
     // static/jest.cjs loads this one.
     ['jest-tests', join(root, 'packages/testkit/src/runners/jest-tests.ts')],
+    // The help of `trimaran chaos run` loads this one.
+    ['chaos-scenarios', join(root, 'packages/chaos/src/scenarios/index.ts')],
   ])
   // The root stays out of the pattern, because its path may contain brackets or braces.
   for (const path of globSync('packages/*/src/**/*.ts', { cwd: root })) {

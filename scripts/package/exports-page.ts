@@ -69,12 +69,14 @@ for signatures. Enumerations in results, such as error codes and event kinds, ca
 release.
 `
 
-/** Returns the page and the names that lack a doc comment. */
+/** Returns the page, the names that lack a doc comment, and the number of exports. */
 export function exportsPage(directory: string): {
   readonly page: string
   readonly missing: string[]
+  readonly exportCount: number
 } {
   const missing: string[] = []
+  let exportCount = 0
   const sections = [...publicEntries().keys()].map(subpath => {
     const text = readFileSync(join(directory, `${toEntryFileName(subpath)}.d.ts`), 'utf8')
     const rows = exportedBy(text)
@@ -85,8 +87,9 @@ export function exportsPage(directory: string): {
         if (summary === '') missing.push(`${subpath}: ${name}`)
         return `| \`${name}\` | ${kind} | ${summary.replaceAll('|', '\\|')} |`
       })
+    exportCount += rows.length
     const heading = `## \`trimaran${subpath.slice(1)}\``
     return [heading, '', '| Name | Kind | Description |', '|---|---|---|', ...rows].join('\n')
   })
-  return { page: `${introduction}\n${sections.join('\n\n')}\n`, missing }
+  return { page: `${introduction}\n${sections.join('\n\n')}\n`, missing, exportCount }
 }

@@ -2,13 +2,14 @@
  * Builds the package into generated/, unless it is up to date.
  *
  *   --docs      also updates the exports page and npm's lockfile
- *   --check     also fails if those or the root manifest are out of date, or if the console's page
- *               exceeds its size budget
+ *   --check     also fails if those or the root manifest are out of date, or if the public API
+ *               or the console's page exceeds its size budget
  *   --no-types  omits the type declarations, which the image does not need
  */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
+import { apiBudgetProblems, readDeclarations } from './api-budget.ts'
 import { writeCommit } from './commit.ts'
 import { generated, root } from './entries.ts'
 import { exportsPage } from './exports-page.ts'
@@ -29,7 +30,7 @@ async function main(): Promise<void> {
   await unlessBuilt(root, { types }, async () => (await import('./build.ts')).buildPackage(types))
   writeCommit(root)
   if (!docs && !check) return
-  const { page, missing } = exportsPage(generated)
+  const { page, missing, exportCount } = exportsPage(generated)
   const problems = manifestProblems(manifestIn(root))
   if (docs && problems.length === 0 && npmLockfileDifferences(root).length > 0)
     writeNpmLockfile(root)
@@ -37,6 +38,7 @@ async function main(): Promise<void> {
   if (outdated !== '')
     problems.push(`package-lock.json is out of date (${outdated}); run npm run package`)
   problems.push(...budgetProblems(pageSizes(join(generated, 'web'))))
+  problems.push(...apiBudgetProblems(exportCount, readDeclarations(generated)))
   if (missing.length > 0) problems.push(`these exports have no doc comment: ${missing.join(', ')}`)
   const path = 'docs/reference/exports.md'
   if (docs) writeFileSync(join(root, path), page)

@@ -1,7 +1,7 @@
 import { must } from '@trimaran/common'
 import { apis, type Compression, encodeBatch, errorCodes, errorInfo } from '@trimaran/protocol'
-import type { Cluster } from 'trimaran'
-import { ClusterClient, earliest, listOffsets, PartitionReader } from 'trimaran/client'
+import type { LocalCluster } from 'trimaran'
+import { ClusterClient, earliest, listOffsets, PartitionReader } from '@trimaran/client'
 import { until } from './run.ts'
 
 const topicResource = 2
@@ -15,9 +15,9 @@ export interface NewRecord {
 /** Test helpers for single-partition topics and their committed offsets. */
 export class OnePartition implements AsyncDisposable {
   readonly client: ClusterClient
-  readonly #cluster: Cluster
+  readonly #cluster: LocalCluster
 
-  constructor(cluster: Cluster) {
+  constructor(cluster: LocalCluster) {
     this.#cluster = cluster
     // The client may contact a paused node, which does not respond.
     this.client = new ClusterClient({

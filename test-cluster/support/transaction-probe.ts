@@ -7,7 +7,7 @@ import {
   PartitionReader,
   Producer,
   type KafkaConnection,
-} from 'trimaran/client'
+} from '@trimaran/client'
 import { until } from './run.ts'
 
 /** A failover may take this long on a busy machine. */

@@ -143,24 +143,4 @@ export class Nemesis {
       await Promise.all(affectedNodes.map(([node]) => this.revert(action, node)))
     }
   }
-
-  /** An alias of `activeFaults`. */
-  get troubles(): ReadonlyMap<number, ReadonlySet<Fault>> {
-    return this.activeFaults
-  }
-
-  /** An alias of `inject`. */
-  strike(fault: Fault, node: number): Promise<void> {
-    return this.inject(fault, node)
-  }
-
-  /** An alias of `revert`. */
-  help(action: RevertAction, node: number): Promise<void> {
-    return this.revert(action, node)
-  }
-
-  /** An alias of `revertAll`. */
-  bringBack(): Promise<void> {
-    return this.revertAll()
-  }
 }

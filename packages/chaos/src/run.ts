@@ -8,7 +8,6 @@ import { Prng } from '@trimaran/common'
 import type { HistoryFile } from './history-file.ts'
 import { Load, type LoadOptions } from './load/load.ts'
 import type { Scenario, ScenarioContext } from './scenarios/scenario.ts'
-import { originalNemesis } from './scenarios/scene-adapter.ts'
 import { Nemesis } from './nemesis.ts'
 import { isFault, revertActionOf, type Action } from './faults.ts'
 import type { Progress } from './progress.ts'
@@ -191,13 +190,11 @@ export async function runRound(
 ): Promise<void> {
   const context: ScenarioContext = {
     nemesis,
-    // The older name of `nemesis`, which user-written scenarios may still use.
-    torture: nemesis,
     random,
     partitions,
     wait: (minMs, maxMs) => pause(random.between(minMs, maxMs)),
   }
-  await scenario.round(Object.assign(context, { [originalNemesis]: nemesis }))
+  await scenario.round(context)
   await nemesis.revertAll()
 }
 

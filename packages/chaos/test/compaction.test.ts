@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { findAnomalies } from '../src/history/checks.ts'
 import { History, type Poll, type Send } from '../src/history/history.ts'
 import { HistoryFormatError } from '../src/history/json-lines.ts'
-import { judge } from '../src/history/verdict.ts'
+import { checkHistory } from '../src/history/verdict.ts'
 import { historyOf } from '@trimaran/test-support/chaos/history-lines'
 
 const partition = 'prices/0'
@@ -182,13 +182,13 @@ test('an unknown offset leaves the order open, and the key must still have a val
 test('the verdict counts lost keys as lost, and says how much was checked and cleaned', () => {
   const options = { countLeaderAcks: false }
   const { history } = new Story().send('a', 1, 0).send('a', 2, 1).send('b', 3, 2).end([1, 2])
-  const verdict = judge(history, options)
+  const verdict = checkHistory(history, options)
   expect(verdict).toMatchObject({
     kept: false,
     lost: 1,
     compaction: { topics: 1, keys: 2, cleaned: 1 },
   })
-  const idle = judge(new Story().send('a', 1, 0).end([0, 1]).history, options)
+  const idle = checkHistory(new Story().send('a', 1, 0).end([0, 1]).history, options)
   expect(idle).toMatchObject({ kept: true, compaction: { topics: 1, keys: 1, cleaned: 0 } })
 })
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { findAnomalies, judge } from '../src/history/index.ts'
+import { findAnomalies, checkHistory } from '../src/history/index.ts'
 import {
   historyOf,
   ok,
@@ -90,7 +90,7 @@ test('a share group delivers only the record that the log has at that offset', (
 
 test('the verdict counts share group deliveries, and shows those of an anomaly', () => {
   const twice = [deliver('a', 10, [0, 7, 1, 'accept']), deliver('b', 20, [0, 7, 2, 'accept'])]
-  const { groups, evidence } = judge(historyOf([...log, ...twice.flat()]), {
+  const { groups, evidence } = checkHistory(historyOf([...log, ...twice.flat()]), {
     countLeaderAcks: false,
   })
   expect(groups).toEqual([{ group: 'g', generations: 0, delivered: 2, confirmed: 2 }])

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
 import { HistoryFile, readHistory } from '../src/history-file.ts'
-import { History, HistoryReader, faultCosts, judge, median } from '../src/history/index.ts'
+import { History, HistoryReader, faultCosts, checkHistory, median } from '../src/history/index.ts'
 import {
   historyOf,
   ok,
@@ -23,19 +23,19 @@ const all = { countLeaderAcks: false }
 
 test('a history in which every acknowledged record is read passes', () => {
   const history = historyOf([...lossy.slice(0, 3), poll(16, [0, 1], [1, 2]), readToEnd])
-  expect(judge(history, all)).toMatchObject({ kept: true, lost: 0, doubts: [] })
+  expect(checkHistory(history, all)).toMatchObject({ kept: true, lost: 0, doubts: [] })
 })
 
 test('an empty or incomplete history is inconclusive', () => {
-  expect(judge(historyOf([]), all)).toMatchObject({
+  expect(checkHistory(historyOf([]), all)).toMatchObject({
     kept: false,
     doubts: ['nothing was acknowledged'],
   })
-  expect(judge(historyOf([send(1, [1], 1), ok(1, 0, 2)]), all)).toMatchObject({
+  expect(checkHistory(historyOf([send(1, [1], 1), ok(1, 0, 2)]), all)).toMatchObject({
     kept: false,
     doubts: ['orders/0 was not read to its end'],
   })
-  expect(judge(historyOf([send(1, [1], 1, 0), ok(1, 0, 2), readToEnd]), all)).toMatchObject({
+  expect(checkHistory(historyOf([send(1, [1], 1, 0), ok(1, 0, 2), readToEnd]), all)).toMatchObject({
     kept: false,
     doubts: ['nothing was acknowledged'],
   })
@@ -48,7 +48,7 @@ test('anomalies are counted by name, and three of each are shown', () => {
     poll(5, ...repeated.map(([offset = 0], value): [number, number] => [offset, value])),
     poll(6, ...repeated.map(([, offset = 0], value): [number, number] => [offset, value])),
   ])
-  const verdict = judge(history, all)
+  const verdict = checkHistory(history, all)
   expect(verdict.duplicated).toBe(5)
   expect(verdict.evidence).toHaveLength(3)
 })
@@ -110,7 +110,7 @@ test.each([
   ['{"f":"jump"}', '"f" must name an operation'],
   ['[]', 'expected a JSON object'],
 ])('%s is rejected', (line, why) => {
-  expect(() => new HistoryReader(new History()).take(line)).toThrow(why)
+  expect(() => new HistoryReader(new History()).parseLine(line)).toThrow(why)
 })
 
 test('every kind of line is read into its part of the history', () => {
@@ -127,7 +127,7 @@ test('every kind of line is read into its part of the history', () => {
   expect(history.deleted).toEqual(new Set(['orders/9']))
   expect(history.endOffsets).toMatchObject([{ leaderEpoch: 1, offset: 3, invokedAt: 2 }])
   expect(history.assignments).toMatchObject([{ memberId: 'm', partitions: [partition] }])
-  expect(judge(history, all).anomalies).toEqual({ 'lost-commit': 1 })
+  expect(checkHistory(history, all).anomalies).toEqual({ 'lost-commit': 1 })
 })
 
 test('a history file is read back completely, except for a truncated last line', async () => {
@@ -161,7 +161,7 @@ test.each([
   const path = join(scratch, 'saved.jsonl')
   const lines = lossy.map(line => `${JSON.stringify(line)}${end}`)
   writeFileSync(path, mark + lines.join(''))
-  expect(judge(await readHistory(path), all)).toEqual(judge(historyOf(lossy), all))
+  expect(checkHistory(await readHistory(path), all)).toEqual(checkHistory(historyOf(lossy), all))
 })
 
 test.each([
@@ -181,5 +181,5 @@ test.each([
   const path = join(scratch, 'saved.jsonl')
   const lines = lossy.map(line => Buffer.from(`${JSON.stringify(line)}\n`))
   writeFileSync(path, Buffer.concat([...lines, tail]))
-  expect(judge(await readHistory(path), all)).toEqual(judge(historyOf(lossy), all))
+  expect(checkHistory(await readHistory(path), all)).toEqual(checkHistory(historyOf(lossy), all))
 })

@@ -22,7 +22,7 @@ async function played(
   for (let round = 0; round < rounds; round++) {
     await runRound(scenario, nemesis, random.fork(1), 6, async ms => void events.push(`${ms} ms`))
     await nemesis.healed()
-    expect(nemesis.troubles.size).toBe(0)
+    expect(nemesis.activeFaults.size).toBe(0)
   }
   return events
 }
@@ -118,10 +118,10 @@ test('faults that a scenario leaves active are reverted after its round', async 
     name: 'careless',
     words: 'forgets its targets',
     needs: ['kill', 'pause', 'cut'],
-    async round({ torture: nemesis }) {
+    async round({ nemesis }) {
       await nemesis.pause(1)
       await nemesis.kill(2)
-      await nemesis.strike('cut', 3)
+      await nemesis.inject('cut', 3)
     },
   }
   // The killed node comes back last, since it has to reach the others when it starts.
@@ -140,7 +140,7 @@ test('a node that is killed while paused needs no resume, only a start', async (
     name: 'twice',
     words: 'hangs, then dies',
     needs: ['kill', 'pause'],
-    async round({ torture: nemesis }) {
+    async round({ nemesis }) {
       await nemesis.pause(1)
       await nemesis.kill(1)
     },

@@ -11,7 +11,7 @@ import { apis } from '@trimaran/protocol'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { allowsHanging, hang } from '@trimaran/test-support/testkit/transactions'
 import { HistoryFile, readHistory } from '../src/history-file.ts'
-import { judge } from '../src/history/index.ts'
+import { checkHistory } from '../src/history/index.ts'
 import { Load } from '../src/load/load.ts'
 import { singleTopic } from '../src/load/topics.ts'
 import { transactionSettings } from '../src/load/transaction-writer.ts'
@@ -42,7 +42,7 @@ async function setUp() {
   })
   const judgeNow = async () => {
     file.flush()
-    return judge(await readHistory(file.path), how)
+    return checkHistory(await readHistory(file.path), how)
   }
   /**
    * Blocks the writers from ending their transactions, and meanwhile writes markers to partition 0
@@ -145,6 +145,6 @@ test('a transaction of unknown outcome is torn if only its record in a compacted
   const history = story().transaction(1, { status: 'unknown' }).readToEnd()
   history.compacted.set(table.partition, { retentionMs: Infinity })
   history.send([1], 0, { transaction: 1 }).send([2], 0, { ...table, keys: ['a'], transaction: 1 })
-  expect(judge(history, how).anomalies).toEqual({})
-  expect(judge(history.poll('2@0', table), how).anomalies).toEqual({ 'torn-transaction': 1 })
+  expect(checkHistory(history, how).anomalies).toEqual({})
+  expect(checkHistory(history.poll('2@0', table), how).anomalies).toEqual({ 'torn-transaction': 1 })
 })

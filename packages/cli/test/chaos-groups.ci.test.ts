@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import { judge } from '@trimaran/chaos/history'
+import { checkHistory } from '@trimaran/chaos/history'
 import { HistoryFile, readHistory } from '@trimaran/chaos/history-file'
 import { prepareGroups, removeGroups } from '@trimaran/chaos/load/groups'
 import { Load } from '../../chaos/src/load/load.ts'
@@ -38,11 +38,13 @@ test('the groups of a chaos load consume everything, pass the checks and are cle
 
   const history = await readHistory(path)
   const options = { countLeaderAcks: false }
-  expect(verdictLines(judge(history, options), path, options).join('\n')).toMatch(
+  expect(verdictLines(checkHistory(history, options), path, options).join('\n')).toMatch(
     /Every promise was kept[^]*consumer +\d+ records read, \d+ commits in [^]*share +\d+ records read, \d+ acknowledgements/,
   )
   history.deliveries.length = 0
-  expect(judge(history, options).anomalies).toEqual({ unconsumed: load.counters.acknowledgedCount })
+  expect(checkHistory(history, options).anomalies).toEqual({
+    unconsumed: load.counters.acknowledgedCount,
+  })
   await removeGroups(client, topic, groups)
   expect(cluster.groupIds()).toEqual([])
 })

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { judge } from '@trimaran/chaos/history'
+import { checkHistory } from '@trimaran/chaos/history'
 import { verdictLines } from '../src/commands/chaos-verdict.ts'
 import {
   historyOf,
@@ -13,7 +13,7 @@ import {
 const all = { countLeaderAcks: false }
 
 test('a verdict counts what was acknowledged, and shows what was lost with the fault in between', () => {
-  const verdict = judge(historyOf(lossy), all)
+  const verdict = checkHistory(historyOf(lossy), all)
   expect(verdict).toMatchObject({
     kept: false,
     records: { acknowledged: 2, unknown: 0, refused: 0, read: 1 },
@@ -43,7 +43,7 @@ test('a verdict counts what was acknowledged, and shows what was lost with the f
 
 test('a loss with acks=1 is reported only on request', () => {
   const history = historyOf([send(1, [1], 1, 1), ok(1, 0, 2), readToEnd])
-  const uncounted = judge(history, all)
+  const uncounted = checkHistory(history, all)
   expect(uncounted).toMatchObject({ kept: true, lost: 0, records: { leaderOnly: 1 } })
   const hint = '1 record acknowledged with acks=1 not checked; use --count-acks-1 to include them'
   const lines = verdictLines(uncounted, 'x', all)
@@ -52,7 +52,7 @@ test('a loss with acks=1 is reported only on request', () => {
   // Those records may have been lost, so the headline must not claim otherwise.
   expect(lines[0]).toBe('Every promise was kept.')
   const counting = { countLeaderAcks: true }
-  const counted = judge(history, counting)
+  const counted = checkHistory(history, counting)
   expect(counted).toMatchObject({ kept: false, lost: 1 })
   expect(verdictLines(counted, 'x', counting).join('\n')).not.toContain('--count-acks-1')
 })
@@ -75,7 +75,7 @@ test('unavailability is reported per fault type if there are several types', () 
     poll(6000, [0, 1], [1, 2]),
     readToEnd,
   ])
-  const text = verdictLines(judge(history, all), 'x', all).join('\n')
+  const text = verdictLines(checkHistory(history, all), 'x', all).join('\n')
   expect(text).toMatch(/kill +1.00 s median, 1.00 s at most, 1 fault\n +unplug +4.00 s median/)
 })
 
@@ -83,7 +83,10 @@ test.each([
   [1, '1 old record removed'],
   [0, 'no segment was cleaned'],
 ])('the report says that compaction has cleaned %i records', (cleaned, text) => {
-  const verdict = { ...judge(historyOf([]), all), compaction: { topics: 1, keys: 2, cleaned } }
+  const verdict = {
+    ...checkHistory(historyOf([]), all),
+    compaction: { topics: 1, keys: 2, cleaned },
+  }
   expect(verdictLines(verdict, 'x', all).join('\n')).toContain(`1 topic, 2 keys checked; ${text}`)
 })
 
@@ -96,7 +99,7 @@ test('a history with transactions reports their outcomes and one line per transa
     poll(5, [0, 1]),
     readToEnd,
   ])
-  expect(verdictLines(judge(history, all), 'x', all).slice(2, 11)).toEqual([
+  expect(verdictLines(checkHistory(history, all), 'x', all).slice(2, 11)).toEqual([
     '  acknowledged  0 records',
     '  lost          0',
     '  duplicated    0',
@@ -111,7 +114,7 @@ test('a history with transactions reports their outcomes and one line per transa
 
 test('a verdict without a loss says so in its first line', () => {
   const history = historyOf([send(1, [1], 1), ok(1, 0, 2), poll(3, [0, 1]), readToEnd])
-  expect(verdictLines(judge(history, all), 'x', all)[0]).toBe(
+  expect(verdictLines(checkHistory(history, all), 'x', all)[0]).toBe(
     'Every promise was kept. Nothing was lost.',
   )
 })

@@ -16,7 +16,6 @@ export type {
   ConsumeReport,
   EndToEndReport,
   LoadReport,
-  Moved,
   ProduceReport,
   Throughput,
 } from './report.ts'

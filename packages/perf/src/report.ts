@@ -5,7 +5,7 @@ import type { LoadStatsSnapshot } from './load-stats.ts'
 export const MEGABYTE = 1024 * 1024
 
 /** Record and byte counts and rates within the measurement window. */
-export interface Moved {
+export interface Throughput {
   /** Records acknowledged or consumed within the measurement window. */
   readonly records: number
   /** Bytes of the produced values, or of the stored batches that were read. */
@@ -15,14 +15,8 @@ export interface Moved {
   readonly megabytesPerSecond: number
 }
 
-/**
- * Record and byte counts and rates within the measurement window. An alias of `Moved`.
- * @public
- */
-export type Throughput = Moved
-
 /** The results common to all load tests. */
-export interface LoadReport extends Moved {
+export interface LoadReport extends Throughput {
   /** Covers the entire run, including the warm-up. */
   readonly totalRecords: number
   readonly totalBytes: number

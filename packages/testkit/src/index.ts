@@ -18,7 +18,7 @@ export type {
 } from './cluster/options.ts'
 export type { Failure } from './cluster/request-faults.ts'
 export type { OpenTransactionReport, TransactionReport } from './cluster/transactions.ts'
-export type { Refusal, SecurityFailure } from './cluster/security-failures.ts'
+export type { SecurityFailure } from './cluster/security-failures.ts'
 export type { Credentials } from '@trimaran/local-cluster/secure/credentials'
 export type {
   AclOperation,

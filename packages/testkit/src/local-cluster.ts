@@ -15,10 +15,16 @@ import { parseEventFilter } from './cluster/event-log.ts'
 import { listNames, warnAboutExtraArguments } from './support/warnings.ts'
 import { Clients, type Connect } from './cluster/clients/clients.ts'
 import type { ConsumerErrors } from './cluster/clients/consumer-errors.ts'
-import { encodeRecord, type Seed, type StoredRecord, toStored } from './cluster/records/record.ts'
+import {
+  encodeRecord,
+  type NewRecord,
+  type StoredRecord,
+  toStored,
+} from './cluster/records/record.ts'
 import type {
   Events,
   RecordsOptions,
+  RunningNode,
   TestCluster,
   TopicOptions,
   Until,
@@ -158,6 +164,13 @@ export class LocalCluster extends Cluster implements TestCluster {
     return instanceBrokers(this.clusterId) ?? super.brokers
   }
 
+  /** Returns the running node. Throws if it is down or does not exist. */
+  override node(nodeId: NodeId): RunningNode {
+    // The base class returns the node itself, whose components only this project's tests may use.
+    const node = super.node(nodeId)
+    return { status: () => node.status() }
+  }
+
   get connect(): Connect {
     return this.#clients.connect
   }
@@ -199,17 +212,17 @@ export class LocalCluster extends Cluster implements TestCluster {
     if (encodedRecords.length > 0) await this.#produce(topic.name, encodedRecords)
   }
 
-  produce(topic: string, ...records: readonly Seed[]): Promise<StoredRecord[]> {
+  produce(topic: string, ...records: readonly NewRecord[]): Promise<StoredRecord[]> {
     return this.#checkAndProduce(topic, records, false)
   }
 
-  async produceAborted(topic: string, ...records: readonly Seed[]): Promise<StoredRecord[]> {
+  async produceAborted(topic: string, ...records: readonly NewRecord[]): Promise<StoredRecord[]> {
     const stored = await this.#checkAndProduce(topic, records, true)
     await this.#clusterWaits.markers(topic, this.waitMs)
     return stored
   }
 
-  async produceTwice(topic: string, ...records: readonly Seed[]): Promise<StoredRecord[]> {
+  async produceTwice(topic: string, ...records: readonly NewRecord[]): Promise<StoredRecord[]> {
     const first = await this.produce(topic, ...records)
     const copies = first.map(({ partition, timestamp }, at) => ({
       ...records[at],
@@ -221,7 +234,7 @@ export class LocalCluster extends Cluster implements TestCluster {
 
   async #checkAndProduce(
     topic: string,
-    records: readonly Seed[],
+    records: readonly NewRecord[],
     isAborted: boolean,
   ): Promise<StoredRecord[]> {
     if (typeof topic !== 'string')

@@ -3,7 +3,7 @@ import { afterAll, beforeAll, expect, test, vi } from 'vitest'
 import { readSpec } from '../src/checker/spec/read-spec.ts'
 import { checkOutputs } from '../src/checker/spec/check-outputs.ts'
 import { Caller } from '../src/checker/spec/caller.ts'
-import type { Seed } from '../src/cluster/records/record.ts'
+import type { NewRecord } from '../src/cluster/records/record.ts'
 import { type LocalCluster, startCluster } from '../src/local-cluster.ts'
 import { startService, stop, sweep } from './support/sweeps.ts'
 
@@ -13,10 +13,10 @@ beforeAll(async () => void (cluster = await startCluster({ nodes: 1 })))
 afterAll(() => cluster.stop())
 
 const now = { timeoutMs: 0 }
-const totals = (key: string, ...values: (number | null)[]): Seed[] =>
+const totals = (key: string, ...values: (number | null)[]): NewRecord[] =>
   values.map(value => ({ key, value: value === null ? null : String(value) }))
 
-async function topicWith(...records: Seed[]): Promise<string> {
+async function topicWith(...records: NewRecord[]): Promise<string> {
   const name = `totals-${++topicCount}`
   await cluster.createTopic({ name, partitions: 2, records })
   return name

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { startCluster } from '../src/local-cluster.ts'
+import { startCluster } from '../src/index.ts'
 
 test('restart resolves only when the new process is registered and unfenced', async () => {
   await using cluster = await startCluster({ nodes: 1 })

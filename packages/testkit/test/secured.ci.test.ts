@@ -1,11 +1,15 @@
 import { Kafka } from 'kafkajs'
 import { type LocalCluster, startCluster } from 'trimaran'
+import { Cluster } from '../src/index.ts'
 import { parseJaasConfig } from '@trimaran/security/jaas'
 import { parseProperties } from '@trimaran/config/properties-file'
 import fc from 'fast-check'
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
 import { buildCredentials } from '../../local-cluster/src/secure/credentials.ts'
 import { watchWarnings } from './support/warnings.ts'
+
+/** A published cluster hides the components of its nodes, but its base class does not. */
+const internalNode = (cluster, nodeId: number) => Cluster.prototype.node.call(cluster, nodeId)
 
 const password = 'MARKED; "a=b", \\c ä'
 let cluster: LocalCluster
@@ -71,7 +75,7 @@ test.each([
 
 test("reset reverts a test's changes to ACLs, users and quotas", async () => {
   const grants = () => {
-    const { acls, scramCredentials, clientQuotas } = cluster.node(3).image
+    const { acls, scramCredentials, clientQuotas } = internalNode(cluster, 3).image
     return [new Set(acls.values()), new Map(scramCredentials), new Map(clientQuotas)]
   }
   const before = grants()
@@ -83,7 +87,7 @@ test("reset reverts a test's changes to ACLs, users and quotas", async () => {
   await admin.createAcls({
     acl: [{ ...all, principal: 'User:nobody', operation: 2, permissionType: 3 }],
   })
-  const channel = cluster.node(1).controllerChannel
+  const channel = internalNode(cluster, 1).controllerChannel
   const key = new Uint8Array(64)
   const keys = { mechanism: 2, iterations: 4096, salt: key, storedKey: key, serverKey: key }
   const upsertions = ['shop', 'new'].map(name => ({ name, ...keys }))

@@ -1,5 +1,5 @@
 import { Kafka } from 'kafkajs'
-import { Cluster, type LocalCluster, startCluster } from 'trimaran'
+import { type LocalCluster, startCluster } from 'trimaran'
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { startFailingConsumer } from './support/failing-consumer.ts'
 
@@ -10,8 +10,8 @@ beforeAll(async () => {
 afterAll(() => cluster.stop())
 beforeEach(() => cluster.reset())
 
-test('a cluster of the test kit is a Cluster', () => {
-  expect(cluster).toBeInstanceOf(Cluster)
+test('a node offers its status, and none of its components', () => {
+  expect(Object.keys(cluster.node(1))).toEqual(['status'])
   expect(cluster.node(1).status().nodeId).toBe(1)
 })
 

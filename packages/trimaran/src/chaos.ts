@@ -1,1 +1,1 @@
-export * from '@trimaran/chaos/scenarios'
+export type { Scenario, ScenarioContext } from '@trimaran/chaos/scenarios'

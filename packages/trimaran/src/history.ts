@@ -1,1 +1,8 @@
-export * from '@trimaran/chaos/history'
+export { checkHistory, History, HistoryFormatError, HistoryReader } from '@trimaran/chaos/history'
+export type {
+  Anomaly,
+  AnomalyName,
+  Evidence,
+  Verdict,
+  VerdictOptions,
+} from '@trimaran/chaos/history'

@@ -1,7 +1,6 @@
 /**
  * The `trimaran` package exports a real cluster that runs in the caller's process, and its types.
  */
-export { Cluster } from '@trimaran/testkit'
 export type {
   AclOperation,
   AclOptions,
@@ -18,7 +17,6 @@ export type {
   OpenTransactionReport,
   PartitionReport,
   QuotaOptions,
-  Refusal,
   SecurityFailure,
   SecurityOptions,
   StartClusterOptions,
@@ -60,18 +58,18 @@ export type {
   CommandApplication,
   Readiness,
 } from '@trimaran/testkit/checker/process/types'
-export { LocalCluster, startCluster } from '@trimaran/testkit/local-cluster'
+export { type LocalCluster, startCluster } from '@trimaran/testkit/local-cluster'
 export type {
   Content,
   NewRecord,
   RecordBytes,
-  Seed,
   StoredRecord,
 } from '@trimaran/testkit/cluster/records/record'
 export type { EventFilter } from '@trimaran/testkit/cluster/event-log'
 export type {
   Events,
   RecordsOptions,
+  RunningNode,
   FixtureCluster,
   TestCluster,
   TopicOptions,
@@ -80,17 +78,4 @@ export type {
 } from '@trimaran/testkit/cluster/test-cluster'
 export { ClusterError } from '@trimaran/common'
 export type { ClusterErrorCode, ClusterEvent, NodeId } from '@trimaran/common'
-export { ClusterNode } from '@trimaran/server'
-export type {
-  BrokerStateName,
-  ClusterNodeOptions,
-  LeaderlessReport,
-  LeaderlessState,
-  NodeConfig,
-  NodeStatus,
-  PartitionStatus,
-  PeerAddress,
-  PeerLinks,
-  PeerReceiver,
-} from '@trimaran/server'
-export type * from './former-names.ts'
+export type { NodeStatus, PartitionStatus } from '@trimaran/server/node/node-status'

@@ -10,7 +10,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { afterAll, beforeAll, expect, test, vi } from 'vitest'
 import { ClusterClient, GroupMember, type KafkaConnection } from '@trimaran/client'
 import { apis, encodeBatch, errorCodes } from '@trimaran/protocol'
-import { type Cluster, startCluster } from 'trimaran'
+import { type LocalCluster, startCluster } from 'trimaran'
 
 const external = process.env['TRIMARAN_ORDER_BOOTSTRAP']
 const config = {
@@ -20,7 +20,7 @@ const config = {
 }
 const timeoutMs = 10_000
 const name = 'orders'
-let cluster: Cluster | undefined
+let cluster: LocalCluster | undefined
 let client: ClusterClient
 let node: KafkaConnection
 

@@ -1,14 +1,14 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Kafka, Producer } from 'kafkajs'
 import { afterEach, expect, test } from 'vitest'
-import { type Cluster, startCluster, type StartClusterOptions } from 'trimaran'
+import { type LocalCluster, startCluster, type StartClusterOptions } from 'trimaran'
 import { kafkaJs } from '../../support/kafkajs.ts'
 import { until } from '../../support/run.ts'
 
 /** Uses the functions of a `startCluster` cluster with kafkajs, as its users do. */
 
 const open: { disconnect(): Promise<void> }[] = []
-let cluster: Cluster
+let cluster: LocalCluster
 afterEach(async () => {
   await Promise.all(open.splice(0).map(each => each.disconnect()))
   await cluster.stop()

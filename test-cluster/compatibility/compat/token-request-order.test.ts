@@ -8,13 +8,13 @@
 import { afterAll, beforeAll, expect, test, vi } from 'vitest'
 import { ClusterClient, type KafkaConnection } from '@trimaran/client'
 import { apis, errorCodes } from '@trimaran/protocol'
-import { type Cluster, startCluster } from 'trimaran'
+import { type LocalCluster, startCluster } from 'trimaran'
 
 const external = process.env['TRIMARAN_TOKEN_ORDER_BOOTSTRAP']
 const config = { 'delegation.token.secret.key': 'the secret key of this test' }
 const login = { mechanism: 'PLAIN', username: 'app', password: 'app-password' } as const
 const hourMs = 3_600_000
-let cluster: Cluster | undefined
+let cluster: LocalCluster | undefined
 let client: ClusterClient
 let node: KafkaConnection
 

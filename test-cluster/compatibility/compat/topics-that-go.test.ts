@@ -1,12 +1,12 @@
 import { afterEach, expect, test } from 'vitest'
-import { type Cluster, startCluster, type StartClusterOptions } from 'trimaran'
+import { type LocalCluster, startCluster, type StartClusterOptions } from 'trimaran'
 import { kafkaJs } from '../../support/kafkajs.ts'
 import { OnePartition } from '../../support/one-partition.ts'
 import { until } from '../../support/run.ts'
 
 /** Deletes and recreates topics and replicas while something else goes wrong. */
 
-let cluster: Cluster
+let cluster: LocalCluster
 let topics: OnePartition
 afterEach(async () => {
   await topics.client.close()

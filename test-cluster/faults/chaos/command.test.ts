@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
-import { History, HistoryReader, judge, type Verdict } from 'trimaran/history'
+import { History, HistoryReader, checkHistory, type Verdict } from 'trimaran/history'
 import { allocatePorts } from '@trimaran/test-support/ports'
 import { chaosRunIn } from './chaos-run.ts'
 import { everyFault } from './every-fault.ts'
@@ -19,8 +19,8 @@ const chaosRun = (port: number, history: string, ...args: readonly string[]) =>
 function judgeFile(path: string): Verdict {
   const history = new History()
   const reader = new HistoryReader(history)
-  for (const line of readFileSync(path, 'utf8').split('\n')) reader.take(line)
-  return judge(history, { countLeaderAcks: true })
+  for (const line of readFileSync(path, 'utf8').split('\n')) reader.parseLine(line)
+  return checkHistory(history, { countLeaderAcks: true })
 }
 
 /** Returns the command lines of nodes in our folder that nobody has stopped. */

@@ -8,13 +8,13 @@ export const containerFaults: Scenario = {
   name: 'container-faults',
   words: 'the leader of partition 0 gets every fault that a container can be given',
   needs,
-  async round({ torture, wait }) {
+  async round({ nemesis, wait }) {
     for (const fault of needs) {
-      const leader = await torture.leader(0)
-      await torture.strike(fault, leader)
+      const leader = await nemesis.leader(0)
+      await nemesis.inject(fault, leader)
       await wait(700, 700)
-      await torture.help(revertActionOf(fault), leader)
-      await torture.healed()
+      await nemesis.revert(revertActionOf(fault), leader)
+      await nemesis.healed()
     }
   },
 }

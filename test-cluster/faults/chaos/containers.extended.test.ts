@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { GenericContainer, Wait } from 'testcontainers'
-import { ClusterClient, commitOffsets, fetchCommitted } from 'trimaran/client'
+import { ClusterClient, commitOffsets, fetchCommitted } from '@trimaran/client'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { History, type Verdict } from 'trimaran/history'
 import {
@@ -197,8 +197,8 @@ describe.skipIf(!hasDocker)('containers', () => {
     const scenario = join(scratch, 'all-at-once.mjs')
     writeFileSync(
       scenario,
-      `export default { name: 'all-at-once', words: '', needs: [], async round({ torture }) {
-        await torture.kill(1); await torture.pause(2); await torture.strike('unplug', 3); process.exit(130)
+      `export default { name: 'all-at-once', words: '', needs: [], async round({ nemesis }) {
+        await nemesis.kill(1); await nemesis.pause(2); await nemesis.inject('unplug', 3); process.exit(130)
       } }`,
     )
     const history = ['--history', join(scratch, 'at-once.jsonl')]

@@ -1,4 +1,4 @@
-import type { Scenario, Scene } from 'trimaran/chaos'
+import type { Scenario } from 'trimaran/chaos'
 
 const inTurn = [
   ['unplug', 'reconnect'],
@@ -16,12 +16,12 @@ export const everyFault: Scenario = {
   name: 'every-fault',
   words: 'a leader is cut off in every way there is, and its disk fails in every way there is',
   needs: inTurn.map(([fault]) => fault),
-  async round({ torture: nemesis, random, partitions, wait }: Scene) {
+  async round({ nemesis, random, partitions, wait }) {
     for (const [fault, remedy] of inTurn) {
       const leader = await nemesis.leader(random.between(0, partitions - 1))
-      await nemesis.strike(fault, leader)
+      await nemesis.inject(fault, leader)
       await wait(600, 900)
-      await nemesis.help(remedy, leader)
+      await nemesis.revert(remedy, leader)
       await nemesis.healed()
       await wait(200, 300)
     }

@@ -17,7 +17,7 @@ export const everyHarm: Scenario = {
     for (const play of [corruptOneNode, corruptLastStoppedNode]) {
       for (const harm of fileFaults) {
         await play(scene, harm)
-        await scene.torture.healed()
+        await scene.nemesis.healed()
         await scene.wait(300, 1500)
       }
     }

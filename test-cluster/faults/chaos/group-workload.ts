@@ -1,6 +1,11 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Consumer } from 'kafkajs'
-import { type ClusterClient, ConnectionError, fetchCommitted, partitionName } from 'trimaran/client'
+import {
+  type ClusterClient,
+  ConnectionError,
+  fetchCommitted,
+  partitionName,
+} from '@trimaran/client'
 import { History } from 'trimaran/history'
 import type { CliCluster } from '../../support/cli-cluster.ts'
 import { kafkaJs } from '../../support/kafkajs.ts'

@@ -1,5 +1,5 @@
 import { checkHistory } from '../../simulation/checkers/history-checks.ts'
-import type { History, Send } from 'trimaran/history'
+import type { History, Send } from '@trimaran/chaos/history'
 import { Violation } from '../../simulation/checkers/violation.ts'
 
 /** Allocates record values that are unique within a test. */

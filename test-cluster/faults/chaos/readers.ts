@@ -1,5 +1,5 @@
-import { ClusterClient, earliest, listOffsets, PartitionReader } from 'trimaran/client'
-import type { ConsumedRecord, Position } from 'trimaran/client'
+import { ClusterClient, earliest, listOffsets, PartitionReader } from '@trimaran/client'
+import type { ConsumedRecord, Position } from '@trimaran/client'
 import type { History } from 'trimaran/history'
 import { kcatConsume, hasKcat } from '../../support/kcat.ts'
 import { isCiTier } from '../../support/tier.ts'

@@ -1,5 +1,5 @@
 import { startCluster } from 'trimaran'
-import { withClient } from 'trimaran/client'
+import { withClient } from '@trimaran/client'
 import { expect, test } from 'vitest'
 import { scratchDirectory } from '@trimaran/test-support/scratch'
 import { LogDirProbe } from './log-dir-probe.ts'

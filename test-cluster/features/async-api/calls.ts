@@ -1,6 +1,6 @@
 /** Every exported function and method that returns a promise, with a way to call it. */
 import { startCluster } from 'trimaran'
-import * as api from 'trimaran/client'
+import * as api from '@trimaran/client'
 import { runConsume, runEndToEnd, runProduce } from 'trimaran/perf'
 import { apis, encodeBatch } from '@trimaran/protocol'
 

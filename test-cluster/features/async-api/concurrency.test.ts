@@ -1,10 +1,12 @@
 import { globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setImmediate as nextTurn } from 'node:timers/promises'
+import { Cluster } from '@trimaran/testkit'
+import { LocalCluster } from '@trimaran/testkit/local-cluster'
 import * as main from 'trimaran'
-import * as chaos from 'trimaran/chaos'
-import * as client from 'trimaran/client'
-import * as history from 'trimaran/history'
+import * as chaos from '@trimaran/chaos/scenarios'
+import * as client from '@trimaran/client'
+import * as history from '@trimaran/chaos/history'
 import * as perf from 'trimaran/perf'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import {
@@ -31,8 +33,8 @@ async function unexpectedErrors(calls: Promise<unknown>[]) {
 
 /** Reads the sources, because a function without `async` may return a promise too. */
 function exportedAsyncNames(): string[] {
-  const exported = { ...main, ...chaos, ...client, ...history, ...perf }
-  const sources = '../../../packages/{chaos,client,perf,server,testkit}/src/**/*.ts'
+  const exported = { Cluster, LocalCluster, ...main, ...chaos, ...client, ...history, ...perf }
+  const sources = '../../../packages/{chaos,client,perf,testkit}/src/**/*.ts'
   const returnsPromise = /^[^]*?\)(?:: (Promise<)?| \{$| =>$)/m
   const isAsync = (text: string) => returnsPromise.exec(text)?.[1] !== undefined
   return globSync(join(import.meta.dirname, sources))
@@ -47,7 +49,7 @@ function exportedAsyncNames(): string[] {
     })
 }
 
-let shared: main.LocalCluster
+let shared: LocalCluster
 beforeAll(async () => {
   shared = await startWithOrders()
 })
@@ -68,10 +70,6 @@ test('the tables cover every exported async API', () => {
       ...Object.keys({ ...clientCalls, ...perfCalls }),
       ...Object.keys(clusterCalls).map(name => `Cluster.${name}`),
       'startCluster',
-      // A halted node models a dead process and settles nothing. The simulator tests these.
-      ...['diskSettled', 'handle', 'relay', 'serve', 'shutdown', 'whenImage'].map(
-        name => `ClusterNode.${name}`,
-      ),
     ]),
   )
 })
@@ -205,7 +203,7 @@ describe('clusters', { timeout }, () => {
   test.for([0, 1, 3, 9])(
     'stop %i event loop iterations into a start or restart leaves no node running',
     async turns => {
-      const [running, fresh] = [await startWithOrders(), new main.LocalCluster({ nodes: 1 })]
+      const [running, fresh] = [await startWithOrders(), new LocalCluster({ nodes: 1 })]
       const calls = unexpectedErrors([running.restart(1), fresh.start()])
       for (let turn = 0; turn < turns; turn++) await nextTurn()
       await Promise.all([running.stop(), fresh.stop()])

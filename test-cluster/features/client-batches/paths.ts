@@ -9,10 +9,14 @@ import { apis, type BatchHeader, errorCodes, forEachBatch } from '@trimaran/prot
 import { command } from '@trimaran/test-support/cli/in-process-cli'
 import { temporaryDirectory } from '@trimaran/test-support/kafka-import/kafka-node'
 import { startCluster } from 'trimaran'
+import { Cluster } from '@trimaran/testkit'
 import { expect, onTestFinished } from 'vitest'
 import { runOk } from '../../support/run.ts'
 import { readOffsets } from '../../support/tiering.ts'
 import type { Job, Writer } from './writers.ts'
+
+/** A published cluster hides the components of its nodes, but its base class does not. */
+const internalNode = (cluster, nodeId: number) => Cluster.prototype.node.call(cluster, nodeId)
 
 type Batch = BatchHeader & { readonly bytes: Uint8Array }
 export type Logs = ReadonlyMap<string, readonly Batch[]>
@@ -190,7 +194,7 @@ async function checkTieringAndRestore(logDirectory: string, contents: Contents):
     }
   })
   await expectContents('tiering', cluster, contents)
-  const { backups } = cluster.node(1).broker.replicas.tiering
+  const { backups } = internalNode(cluster, 1).broker.replicas.tiering
   await expect.poll(() => backups.recoveryPointAgeMs(), eventually).toBe(0)
   await cluster.stop()
   const restored = await startNode(options)

@@ -1,4 +1,4 @@
-import { Producer, withClient } from 'trimaran/client'
+import { Producer, withClient } from '@trimaran/client'
 import { startCluster } from 'trimaran'
 import { expect, test } from 'vitest'
 

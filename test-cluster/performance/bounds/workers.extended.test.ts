@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import { Producer, withClient } from 'trimaran/client'
+import { Producer, withClient } from '@trimaran/client'
 import { runConsume, runProduce } from 'trimaran/perf'
 import { expect, onTestFinished, test } from 'vitest'
 import { docker, hasDocker } from '../../support/docker.ts'

@@ -1,4 +1,4 @@
-import { findAnomalies, type History } from 'trimaran/history'
+import { findAnomalies, type History } from '@trimaran/chaos/history'
 import type { CommittedLog } from './committed-log.ts'
 import type { ReplicatedLogs } from './replicated-logs.ts'
 import { Violation, violated } from './violation.ts'

@@ -1,4 +1,4 @@
-import type { History, Send } from 'trimaran/history'
+import type { History, Send } from '@trimaran/chaos/history'
 
 /** The purpose of a client. Metadata requests and other preparation do not count as progress. */
 export type Operation =

@@ -4,7 +4,7 @@ import { History, HistoryReader } from '../../../packages/chaos/src/history/inde
 export function historyOf(lines: readonly object[]): History {
   const history = new History()
   const reader = new HistoryReader(history)
-  for (const line of lines) reader.take(JSON.stringify(line))
+  for (const line of lines) reader.parseLine(JSON.stringify(line))
   return history
 }
 

@@ -87,11 +87,6 @@ export class HistoryReader {
     this.#history = history
   }
 
-  /** An alias of `parseLine`. */
-  take(source: string): void {
-    this.parseLine(source)
-  }
-
   /** Adds one line to the history. Throws a `HistoryFormatError` if it is malformed. */
   parseLine(source: string): void {
     if (source.trim() === '') return

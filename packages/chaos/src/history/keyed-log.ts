@@ -69,9 +69,4 @@ export class KeyedLog {
   mayBeRemoved(value: number, time: number): boolean {
     return (this.#removableAt.get(value) ?? Infinity) <= time
   }
-
-  /** @deprecated Use `mayBeRemoved`. */
-  mayBeGone(value: number, time: number): boolean {
-    return this.mayBeRemoved(value, time)
-  }
 }

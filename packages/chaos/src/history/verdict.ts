@@ -93,7 +93,6 @@ const evidencePerNameMax = 3
 /**
  * Checks a history for every kind of anomaly, and determines whether it has enough data to be
  * conclusive.
- * @public
  */
 export function checkHistory(history: History, options: VerdictOptions): Verdict {
   const anomalies: Partial<Record<AnomalyName, number>> = {}

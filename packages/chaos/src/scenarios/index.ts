@@ -9,8 +9,7 @@ import { operator } from './operator.ts'
 import { controllerPartition, oneWayPartition, partition, slowLinks } from './partition.ts'
 import { pause } from './pause.ts'
 import { rollingRestart } from './rolling-restart.ts'
-import type { BuiltInScenario, Scenario } from './scenario.ts'
-import { acceptScene } from './scene-adapter.ts'
+import type { Scenario } from './scenario.ts'
 import { strandedLeader } from './stranded-leader.ts'
 import { uncleanElection } from './unclean-election.ts'
 
@@ -36,7 +35,7 @@ const mixableScenarios: readonly Scenario[] = [
  * The built-in scenarios. To add one, create a file in this directory and list it here, or run it
  * with `--scenario ./file.ts`.
  */
-export const scenarios: readonly BuiltInScenario[] = [
+export const scenarios: readonly Scenario[] = [
   ...mixableScenarios,
   createMixScenario(mixableScenarios),
   blackout,
@@ -44,4 +43,4 @@ export const scenarios: readonly BuiltInScenario[] = [
   operator,
   logDirs,
   objectStore,
-].map(acceptScene)
+]

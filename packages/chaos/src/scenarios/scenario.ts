@@ -3,21 +3,10 @@ import type { Prng } from '@trimaran/common'
 import type { Nemesis } from '../nemesis.ts'
 import type { Fault } from '../faults.ts'
 
-/** Takes from `Shape` whether a member is optional. Unlike `?`, this keeps `Value` as it is. */
-type Member<Shape, Key extends keyof Shape, Value> = { readonly [K in Key]: Value }
-
-/**
- * The compiler relates two instances of a generic interface by their type arguments, and ignores
- * `Shape`, on which no member's type depends. A `Scene` is therefore a valid `ScenarioContext`, as
- * it was in 0.4, although it may omit `nemesis`, as it did until 0.3.
- */
-interface RoundContext<Shape extends { nemesis?: unknown }, Value> extends Member<
-  Shape,
-  'nemesis',
-  Value
-> {
-  /** @deprecated Use `nemesis`. */
-  readonly torture: Nemesis
+/** The context passed to each round of a scenario. */
+export interface ScenarioContext {
+  /** Injects and reverts faults. */
+  readonly nemesis: Nemesis
   /** The source of all random choices, so that one seed gives one order of events. */
   readonly random: Prng
   /** The number of partitions that the workload writes to. */
@@ -25,34 +14,6 @@ interface RoundContext<Shape extends { nemesis?: unknown }, Value> extends Membe
   /** Waits for a random time in the given range. Rejects immediately if the run is interrupted. */
   wait(minMs: number, maxMs: number): Promise<void>
 }
-
-/** The context passed to each round of a scenario. */
-export type ScenarioContext = RoundContext<
-  {
-    /** Injects and reverts faults. */
-    nemesis: unknown
-  },
-  Nemesis
->
-
-/**
- * The compiler adds `undefined` to the type of an optional member unless that mentions `void`.
- * Programs of 0.4 use `nemesis` without checking for it.
- */
-type UncheckedNemesis = Nemesis | (Nemesis & void)
-
-/**
- * A `ScenarioContext` in which `nemesis` is optional. The built-in rounds then use `torture`.
- * @deprecated Use `ScenarioContext`.
- */
-export type Scene = RoundContext<{ nemesis?: unknown }, UncheckedNemesis>
-
-/**
- * A caller of `round` may pass a `Scene`, while its implementation sees a `ScenarioContext`: a call
- * uses the default of the type parameter, and an implementation its constraint. A plain union would
- * make `nemesis` optional in every scenario.
- */
-type RoundContexts = { readonly caller: Scene } & Readonly<Record<string, ScenarioContext>>
 
 type Settings = Readonly<Record<string, string>>
 
@@ -84,10 +45,5 @@ export interface Scenario {
   /**
    * Called repeatedly until the run ends. Faults that are still active after a round are reverted.
    */
-  round<Side extends string = 'caller'>(context: RoundContexts[Side]): Promise<void>
-}
-
-/** A built-in scenario. A custom scenario may call its round with a modified context. */
-export interface BuiltInScenario extends Scenario {
-  round(context: ScenarioContext | Scene): Promise<void>
+  round(context: ScenarioContext): Promise<void>
 }

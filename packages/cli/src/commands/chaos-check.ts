@@ -1,5 +1,5 @@
 import { readHistory } from '@trimaran/chaos/history-file'
-import { judge } from '@trimaran/chaos/history'
+import { checkHistory } from '@trimaran/chaos/history'
 import { exitCodes } from '@trimaran/common/tool'
 import { verdictLines } from './chaos-verdict.ts'
 import { printJson, printLine } from '@trimaran/terminal/output'
@@ -14,7 +14,7 @@ export async function check(
 ): Promise<void> {
   const history = await readHistory(file)
   const checkOptions = { countLeaderAcks: options.countAcks1 === true }
-  const verdict = judge(history, checkOptions)
+  const verdict = checkHistory(history, checkOptions)
   if (options.json === true) printJson({ ...verdict, history: file })
   else for (const line of verdictLines(verdict, file, checkOptions)) printLine(line)
   if (!verdict.kept) process.exitCode = exitCodes.failed

@@ -8,7 +8,7 @@ import { resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { errorCodes } from '@trimaran/protocol'
 import { HistoryFile, readHistory } from '@trimaran/chaos/history-file'
-import { judge, type Verdict } from '@trimaran/chaos/history'
+import { checkHistory, type Verdict } from '@trimaran/chaos/history'
 import {
   groupTypes,
   prepareGroups,
@@ -307,7 +307,7 @@ async function executeRun(
   // The check blocks the event loop, so announce it first.
   progress.reportEvent('checking the history')
   const countLeaderAcks = acks === '1'
-  const checked = judge(await readHistory(path), { countLeaderAcks })
+  const checked = checkHistory(await readHistory(path), { countLeaderAcks })
   const verdict = runVerdict(checked, inconclusiveReasons, errors)
   const run = {
     scenario,

@@ -14,13 +14,13 @@ import {
 } from './define-command.ts'
 
 /**
- * Loads the scenarios lazily, because only the help needs them. In the published package they are
- * in `trimaran/chaos`.
+ * Loads the scenarios lazily, because only the help needs them. The published package has an entry
+ * for them (scripts/package/entries.ts).
  */
 function scenarioList(): string {
   const isSource = import.meta.filename.endsWith('.ts')
   const { scenarios } = createRequire(import.meta.url)(
-    isSource ? '@trimaran/chaos/scenarios' : './chaos.js',
+    isSource ? '@trimaran/chaos/scenarios' : './chaos-scenarios.js',
   ) as typeof import('@trimaran/chaos/scenarios')
   return scenarios.map(({ name, words }) => `  ${name.padEnd(21)} ${words}`).join('\n')
 }

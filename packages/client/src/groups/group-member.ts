@@ -19,17 +19,11 @@ import { type AssignedPartition, partitionName } from '../partition-name.ts'
 export { type AssignedPartition, partitionName }
 
 /** The assignors and session timeout of a `GroupMember`. */
-export interface MemberTerms {
+export interface GroupMemberOptions {
   /** The supported assignors, in order of preference. */
   readonly assignors?: readonly AssignorName[] | undefined
   readonly sessionTimeoutMs?: number | undefined
 }
-
-/**
- * An alias of `MemberTerms`, and the preferred name.
- * @public
- */
-export type GroupMemberOptions = MemberTerms
 
 interface JoinResult {
   readonly leader: string
@@ -62,7 +56,7 @@ export class GroupMember {
   readonly #client: ClusterClient
   readonly #groupId: string
   readonly #topics: readonly string[]
-  readonly #options: MemberTerms
+  readonly #options: GroupMemberOptions
   #memberId = ''
   #generationId = -1
   #needsRejoin = true
@@ -79,7 +73,7 @@ export class GroupMember {
     client: ClusterClient,
     groupId: string,
     topics: readonly string[],
-    options: MemberTerms = {},
+    options: GroupMemberOptions = {},
   ) {
     this.#options = options
     this.#client = client

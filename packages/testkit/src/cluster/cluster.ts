@@ -45,6 +45,7 @@ import { ClusterSecurity } from '../security.lazy.ts'
 import { DynamicConfigs } from './dynamic-configs.ts'
 import { awaitIdle } from './await-idle.ts'
 import { createBucket } from '../tiering.lazy.ts'
+import type { RunningNode } from './test-cluster.ts'
 import { Topics } from './topics.ts'
 import { endTransactions, isTransactionalId, transactionCoordinatorOf } from './transactions.ts'
 import { LogMaintenance } from './log-maintenance.ts'
@@ -253,7 +254,11 @@ export class Cluster implements AsyncDisposable {
   }
 
   /** Returns the running node. Throws if it is down or does not exist. */
-  node(nodeId: NodeId): ClusterNode {
+  node(nodeId: NodeId): RunningNode {
+    return this.#runningNode(nodeId)
+  }
+
+  #runningNode(nodeId: NodeId): ClusterNode {
     const { node } = this.#nodes.get(nodeId)
     if (node === null) throw new ClusterError('RPC_UNAVAILABLE', `node ${nodeId} is not running`)
     return node
@@ -282,7 +287,8 @@ export class Cluster implements AsyncDisposable {
     await handle.restart(() => this.#votersFor(nodeId))
     // A node can be restarted after the whole cluster has stopped.
     if (handle.registry !== null) await this.#registry.open(this.#logEvent)
-    if (this.#nodes.canRejoin(nodeId)) await this.#admin.awaitRejoined(this.node(nodeId), nodeId)
+    if (this.#nodes.canRejoin(nodeId))
+      await this.#admin.awaitRejoined(this.#runningNode(nodeId), nodeId)
   }
 
   /**

@@ -5,7 +5,7 @@
 import type { NodeId } from '@trimaran/common'
 import type { ApiName } from '@trimaran/protocol'
 import type { Failure } from './request-faults.ts'
-import type { Seed, StoredRecord } from './records/record.ts'
+import type { NewRecord, StoredRecord } from './records/record.ts'
 import type { WaitOptions } from './test-cluster.ts'
 import type { FaultName, NamedFault } from './fault-names.ts'
 
@@ -184,9 +184,9 @@ export interface ApplicationFaults {
   /** Makes another in-sync replica the leader and preferred leader. Resolves with its ID. */
   moveLeader(topic: string, partition: number, to?: NodeId): Promise<NodeId>
   /** Like `produce`, in a transaction that is aborted. */
-  produceAborted(topic: string, ...records: readonly Seed[]): Promise<StoredRecord[]>
+  produceAborted(topic: string, ...records: readonly NewRecord[]): Promise<StoredRecord[]>
   /** Like `produce`, and then repeats the records, as a retry without idempotence does. */
-  produceTwice(topic: string, ...records: readonly Seed[]): Promise<StoredRecord[]>
+  produceTwice(topic: string, ...records: readonly NewRecord[]): Promise<StoredRecord[]>
   readonly requests: Requests
   readonly faults: Faults
   readonly assert: Assertions

@@ -16,9 +16,6 @@ export type SecurityFailure =
     }
   | { readonly kind: 'login'; readonly reason: string }
 
-/** An alias of `SecurityFailure`. */
-export type Refusal = SecurityFailure
-
 /** Clients control the names in these entries, so the list must be bounded. */
 const failuresMax = 20
 

@@ -1,8 +1,9 @@
 import type { ClusterEvent, EventKind, NodeId } from '@trimaran/common'
+import type { NodeStatus } from '@trimaran/server/node/node-status'
 import type { Cluster, NewTopicOptions } from '../index.ts'
 import type { EventFilter } from './event-log.ts'
 import type { Connect } from './clients/clients.ts'
-import type { Seed, StoredRecord } from './records/record.ts'
+import type { NewRecord, StoredRecord } from './records/record.ts'
 import type { ApplicationFaults, ClusterAssertions } from './fault-api.ts'
 
 /** The members that in-process and remote clusters have in common. */
@@ -60,7 +61,7 @@ export interface TestCluster extends Shared, ApplicationFaults, AsyncDisposable 
    * Produces records in order: `produce('orders', { key: 'a', value: { total: 10 } })`. Resolves
    * with the stored records, including their partitions and offsets.
    */
-  produce(topic: string, ...records: readonly Seed[]): Promise<StoredRecord[]>
+  produce(topic: string, ...records: readonly NewRecord[]): Promise<StoredRecord[]>
   /**
    * Returns all records currently visible to a read_committed consumer. Records are in offset order
    * within a partition, and merged by timestamp across partitions.
@@ -91,10 +92,16 @@ export interface FixtureCluster extends TestCluster {
   readonly assert: ClusterAssertions
 }
 
+/** A running node of an in-process cluster. */
+export interface RunningNode {
+  /** Returns what the node reports at `/status`. */
+  status(): NodeStatus
+}
+
 /** A topic for `createTopic`. */
 export interface TopicOptions extends NewTopicOptions {
   /** Records to produce as soon as the topic exists. */
-  readonly records?: readonly Seed[]
+  readonly records?: readonly NewRecord[]
 }
 
 /** Options for a single wait. */

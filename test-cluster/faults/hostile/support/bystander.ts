@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { ClusterClient, ConnectionError, PartitionReader, Producer } from 'trimaran/client'
-import type { ConsumedRecord, Delivery, Position } from 'trimaran/client'
+import { ClusterClient, ConnectionError, PartitionReader, Producer } from '@trimaran/client'
+import type { ConsumedRecord, Delivery, Position } from '@trimaran/client'
 import { until } from '../../../support/run.ts'
 
 export const topic = 'bystander'

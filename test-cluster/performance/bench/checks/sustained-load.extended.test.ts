@@ -1,6 +1,6 @@
 import { readLogTail } from '@trimaran/local-cluster/processes/node-log'
 import { apis, errorCodes } from '@trimaran/protocol'
-import { type Moved, runConsume, runProduce } from 'trimaran/perf'
+import { type Throughput, runConsume, runProduce } from 'trimaran/perf'
 import { expect, test } from 'vitest'
 import { logEntries } from '../../../support/cli-cluster.ts'
 import { withConnection } from '../client.ts'
@@ -50,7 +50,7 @@ test('a throttled client gets its quota plus burst, within 10%', { timeout: 120_
   const produced = await runProduce({ ...load, ...records })
   const consumed = await runConsume({ ...load, topics: [topic], fromBeginning: true })
   // With the default quota windows, an idle client may use ten seconds of its quota at once.
-  const deviation = ({ bytes, elapsedMs }: Moved, quota: number): number =>
+  const deviation = ({ bytes, elapsedMs }: Throughput, quota: number): number =>
     Math.abs((bytes * 1000) / (elapsedMs + 10_000) / quota - 1)
   expect(deviation(produced, quotas.producer_byte_rate)).toBeLessThan(0.1)
   expect(deviation(consumed, quotas.consumer_byte_rate)).toBeLessThan(0.1)

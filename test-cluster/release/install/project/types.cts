@@ -1,7 +1,7 @@
 import trimaran = require('trimaran')
 import client = require('trimaran/client')
 
-export const start = async (): Promise<trimaran.ClusterAccount> => {
+export const start = async (): Promise<trimaran.ClusterReport> => {
   const cluster: trimaran.TestCluster = await trimaran.startCluster()
   try {
     return cluster.explain()
@@ -11,4 +11,5 @@ export const start = async (): Promise<trimaran.ClusterAccount> => {
     await cluster.stop()
   }
 }
-export const partition: number = client.partitionForKey(Buffer.from('a'), 3)
+export const connect = (bootstrapServers: string): client.ClusterClient =>
+  new client.ClusterClient({ bootstrapServers })

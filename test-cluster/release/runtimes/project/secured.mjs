@@ -1,11 +1,13 @@
 // Valid credentials are accepted over TLS, and missing, wrong or untrusted ones are rejected.
 import assert from 'node:assert/strict'
-import { LocalCluster, startCluster } from 'trimaran'
-import { withClient } from 'trimaran/client'
+import { startCluster } from 'trimaran'
+import { ClusterClient } from 'trimaran/client'
 
-const untrusted = new LocalCluster({ nodes: 1, security: { protocol: 'SSL' } }).credentials()
+const other = await startCluster({ nodes: 1, security: { protocol: 'SSL' } })
+const untrusted = other.credentials()
+await other.stop()
 
-function listTopics(cluster, changes = {}) {
+async function listTopics(cluster, changes = {}) {
   const { ca, certificate, key, mechanism, username, password } = {
     ...cluster.credentials(),
     ...changes,
@@ -14,8 +16,13 @@ function listTopics(cluster, changes = {}) {
     tls: { context: { ca, cert: certificate, key } },
     sasl: mechanism && { mechanism, username, password },
   }
-  const options = { bootstrapServer: cluster.bootstrapServers, security, retryTimeoutMs: 0 }
-  return withClient(options, client => client.metadata(null))
+  const { bootstrapServers } = cluster
+  const client = new ClusterClient({ bootstrapServers, security, retryTimeoutMs: 0 })
+  try {
+    return await client.metadata(null)
+  } finally {
+    await client.close()
+  }
 }
 
 const invalid = {

@@ -1,5 +1,5 @@
 import { apis, encodeBatch, errorCodes } from '@trimaran/protocol'
-import type { Send } from 'trimaran/history'
+import type { Send } from '@trimaran/chaos/history'
 import { violated } from '../../checkers/violation.ts'
 import { type KafkaClient, NoResponse, type PartitionAddress } from './kafka-client.ts'
 import type { Values } from './values.ts'

@@ -7,7 +7,7 @@ import {
   errorCodes,
 } from '@trimaran/protocol'
 import type { Api, Decoded, Encodable, Struct } from '@trimaran/protocol'
-import type { OffsetCommit } from 'trimaran/history'
+import type { OffsetCommit } from '@trimaran/chaos/history'
 import { misbehaves } from './groups/context.ts'
 import { type KafkaClient, NoResponse } from './kafka-client.ts'
 import { type Position, Reader, type ReaderOptions } from './reader.ts'

@@ -1,5 +1,5 @@
 import { apis, errorCodes } from '@trimaran/protocol'
-import type { Deletion } from 'trimaran/history'
+import type { Deletion } from '@trimaran/chaos/history'
 import { isRejection } from '../../checkers/log-starts.ts'
 import { type KafkaClient, NoResponse, type PartitionAddress } from './kafka-client.ts'
 import { endOffset } from './reader.ts'

@@ -2,7 +2,7 @@
 import { Buffer } from 'node:buffer'
 import { assertionError } from '../fault-report.ts'
 import type { Facts } from '../plan/fault.ts'
-import { encodeRecord, matchesSchemas, type Seed } from '../../cluster/records/record.ts'
+import { encodeRecord, matchesSchemas, type NewRecord } from '../../cluster/records/record.ts'
 import { ExactNumber } from '../../cluster/records/exact-json.ts'
 import { fingerprint, isStruct } from '../../cluster/records/fingerprint.ts'
 import type { SpecRun } from './spec-run.ts'
@@ -68,7 +68,7 @@ function invalidValuesFor(field: unknown, length: number): unknown[] {
 }
 
 /** Returns copies in which one field is missing or invalid. */
-function withInvalidFields<Record extends Seed>(spec: Spec, record: Record): Record[] {
+function withInvalidFields<Record extends NewRecord>(spec: Spec, record: Record): Record[] {
   const { value } = record
   if (!isStruct(value)) return []
   const names = Object.keys(value).slice(0, invalidFieldsMax)
@@ -90,7 +90,7 @@ function planCopies(
 ): InputScenario[] {
   const copied = spec.inputs
     .filter(each => 'topic' in each)
-    .flatMap((input): Seed[] => {
+    .flatMap((input): NewRecord[] => {
       const placed = placeRecords(spec, input)
       const at = midBatchIndex(placed)
       return placed
@@ -174,7 +174,7 @@ function planMalformedCalls(spec: Spec): InputScenario[] {
   const input = findCallStream(spec)
   const middle = input && middleRecord(input)
   if (input === undefined || middle === undefined) return []
-  const inserted = (label: string, records: readonly Seed[]): InputScenario => ({
+  const inserted = (label: string, records: readonly NewRecord[]): InputScenario => ({
     label,
     afterCall: async (run, record) => {
       if (record === middle) await run.sendInvalid(input, records)

@@ -1,7 +1,7 @@
 /** Extends a spec's input with further records that are as valid as its own. */
 import { ClusterError, must } from '@trimaran/common'
 import { UsageError } from '@trimaran/common/tool'
-import type { Seed } from '../../cluster/records/record.ts'
+import type { NewRecord } from '../../cluster/records/record.ts'
 import { fingerprint, isStruct } from '../../cluster/records/fingerprint.ts'
 import { isDerived, sizeOf } from './input-scenario.ts'
 import type { Spec, Template } from '../spec/spec-types.ts'
@@ -17,14 +17,14 @@ const numberedId = /^(|[a-z]+(?:[-_][a-z]+)*(?:[-_]\d{1,3})*[-_]?)([1-9]\d{0,8})
 const idField = /(?:^|[-_])(?:id|Id|ID)$|[a-z]I[dD]$/
 
 /** Records that differ only in a numbered ID show that it may take further numbers. */
-function templatesByField(records: readonly Seed[], name: string): Map<Seed, Template> {
+function templatesByField(records: readonly NewRecord[], name: string): Map<NewRecord, Template> {
   const numbered = records.flatMap(record => {
     if (!isStruct(record.value)) return []
     const { value } = record
     const id = value[name]
     if (typeof id !== 'string' && typeof id !== 'number') return []
     const [, prefix, digits] = numberedId.exec(String(id)) ?? []
-    const withId = (to: unknown): Seed => ({ ...record, value: { ...value, [name]: to } })
+    const withId = (to: unknown): NewRecord => ({ ...record, value: { ...value, [name]: to } })
     const renumber: Template = n => withId(typeof id === 'number' ? n : `${prefix}${n}`)
     return digits === undefined ? [] : [{ record, n: Number(digits), renumber, rest: withId(null) }]
   })
@@ -37,10 +37,10 @@ function templatesByField(records: readonly Seed[], name: string): Map<Seed, Tem
   )
 }
 
-function extend(spec: Spec, templates: ReadonlyMap<Seed, Template>): Spec | string {
+function extend(spec: Spec, templates: ReadonlyMap<NewRecord, Template>): Spec | string {
   const input = must(spec.inputs[0], 'the spec has no input')
   const entries = [...templates]
-  const originals = new Map<Seed, Seed>()
+  const originals = new Map<NewRecord, NewRecord>()
   for (let at = 0, bytes = 0; at < addedRecordsMax && bytes < addedBytesMax; at++) {
     const [original, template] = must(
       entries[Math.floor(at / runLength) % entries.length],

@@ -1,7 +1,7 @@
 /** The steps from which scenarios build the history of a spec's input. */
 import { Buffer } from 'node:buffer'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { encodeRecord, type Seed } from '../../cluster/records/record.ts'
+import { encodeRecord, type NewRecord } from '../../cluster/records/record.ts'
 import type { TestCluster } from '../../cluster/test-cluster.ts'
 import { Guarantee } from '../assertions/guarantees.ts'
 import { currentWatch } from '../assertions/output-watch.ts'
@@ -37,7 +37,7 @@ export class SpecRun {
   readonly cluster: TestCluster
   readonly topic: string
   readonly timeoutMs: number
-  readonly #written = new Set<Seed>()
+  readonly #written = new Set<NewRecord>()
 
   constructor(parts: Parts) {
     this.parts = parts
@@ -133,7 +133,7 @@ export class SpecRun {
   }
 
   /** Delivers each record once. Any response is acceptable, and so is none. */
-  async sendInvalid({ target }: CallInput, records: readonly Seed[]): Promise<void> {
+  async sendInvalid({ target }: CallInput, records: readonly NewRecord[]): Promise<void> {
     await this.note(`sending ${records.length} invalid call${records.length > 1 ? 's' : ''}`)
     this.parts.caller.requireRecovery()
     for (const [at, record] of records.entries()) {

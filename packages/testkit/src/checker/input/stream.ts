@@ -1,6 +1,6 @@
 /** Selects the input topic that a scenario writes in steps, while the application runs. */
 import type { Facts } from '../plan/fault.ts'
-import type { Seed } from '../../cluster/records/record.ts'
+import type { NewRecord } from '../../cluster/records/record.ts'
 import type { SpecRun } from './spec-run.ts'
 import { type InputScenario, sourcesOf } from './input-scenario.ts'
 import { type PlacedRecord, placeRecords } from '../spec/partitioning.ts'
@@ -9,7 +9,7 @@ import type { CallInput, Spec } from '../spec/spec-types.ts'
 export interface Entry {
   readonly record: PlacedRecord
   /** The spec's record, which identifies the expected output. Null for an added record. */
-  readonly source: Seed | null
+  readonly source: NewRecord | null
 }
 
 export interface Stream {

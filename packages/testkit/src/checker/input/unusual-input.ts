@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto'
 import { Producer } from '@trimaran/client'
 import type { Facts } from '../plan/fault.ts'
-import { encodeRecord, matchesSchemas, type Seed } from '../../cluster/records/record.ts'
+import { encodeRecord, matchesSchemas, type NewRecord } from '../../cluster/records/record.ts'
 import { isStruct, type Struct } from '../../cluster/records/fingerprint.ts'
 import { fieldAt } from '../spec/derive-items.ts'
 import { withClient } from './input-admin.ts'
@@ -52,19 +52,19 @@ const matchesJsonText = ({ expectations }: Spec): boolean =>
   )
 
 /** Returns the record itself if its value or its schema allows no further fields. */
-function withFields<Record extends Seed>(record: Record, fields: Struct): Record {
+function withFields<Record extends NewRecord>(record: Record, fields: Struct): Record {
   if (!isStruct(record.value)) return record
   const changed = { ...record, value: { ...record.value, ...fields } }
   return matchesSchemas(changed) ? changed : record
 }
 
-const canPad = (record: Seed): boolean => withFields(record, { _padding: '' }) !== record
+const canPad = (record: NewRecord): boolean => withFields(record, { _padding: '' }) !== record
 
-const padded = (record: Seed, bytes: number): Seed =>
+const padded = (record: NewRecord, bytes: number): NewRecord =>
   withFields(record, { _padding: 'x'.repeat(Math.max(0, bytes - sizeOf(record))) })
 
 /** Returns a spec that expects the same output from the replaced records. */
-const withReplaced = (spec: Spec, replaced: ReadonlyMap<Seed | null, Seed>): Spec => ({
+const withReplaced = (spec: Spec, replaced: ReadonlyMap<NewRecord | null, NewRecord>): Spec => ({
   ...spec,
   inputs: spec.inputs.map(input => ({
     ...input,
@@ -77,7 +77,7 @@ const withReplaced = (spec: Spec, replaced: ReadonlyMap<Seed | null, Seed>): Spe
 })
 
 /** A service may reject a call, and must acknowledge the next one, so only one call is changed. */
-function middleCall(spec: Spec, input: Input): Seed[] {
+function middleCall(spec: Spec, input: Input): NewRecord[] {
   const { records } = input
   const mayBeRejected = 'target' in input && isDerived(spec) && records.length > 1
   return mayBeRejected ? records.slice(middleOf(records), middleOf(records) + 1) : []
@@ -108,7 +108,7 @@ const incompressibleText = (bytes: number): string =>
   createHash('shake128', { outputLength: bytes }).digest('base64url')
 
 /** Returns the longest sequence of records that cause output, and can block each other. */
-function longestSequence(spec: Spec, input: Input): Seed[] {
+function longestSequence(spec: Spec, input: Input): NewRecord[] {
   const sources = sourcesOf(spec)
   const placed = 'topic' in input ? placeRecords(spec, input) : []
   const [longest = []] = [...Map.groupBy(input.records, (_, at) => placed[at]?.partition).values()]

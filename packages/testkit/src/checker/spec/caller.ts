@@ -1,7 +1,7 @@
 /** Sends input as a real caller would, and tracks which output the application then owes. */
 import { Buffer } from 'node:buffer'
 import type { ScenarioFixtures } from '../sweep/under-faults.ts'
-import { encodeRecord, type Seed } from '../../cluster/records/record.ts'
+import { encodeRecord, type NewRecord } from '../../cluster/records/record.ts'
 import { keyAsText } from '../../cluster/records/fingerprint.ts'
 import { outputForm } from '../assertions/guarantees.ts'
 import { fieldAt, pathsOf } from './derive-items.ts'
@@ -30,7 +30,7 @@ const produced: Delivery = { isAcknowledged: true, uncertainCopies: 0 }
  */
 function keysOfOthers(
   { records }: Input,
-  retried: readonly Seed[],
+  retried: readonly NewRecord[],
   keys: ReadonlySet<string>,
 ): Set<string> {
   const paths = pathsOf(records[0]).filter(path =>
@@ -47,7 +47,7 @@ export class Caller {
   readonly #context: ScenarioContext
   readonly #mayGiveUp: boolean
   readonly #beforeRetry: CallerOptions['beforeRetry']
-  readonly #deliveries = new Map<Seed, Delivery>()
+  readonly #deliveries = new Map<NewRecord, Delivery>()
   /** Never giving up twice in a row exposes a service that does not recover. */
   #hasJustGivenUp = false
   #isPreviousAcknowledged = false
@@ -62,7 +62,7 @@ export class Caller {
   async send(
     input: CallInput,
     stage: ScenarioFixtures['send'],
-    afterCall?: (record: Seed) => Promise<void>,
+    afterCall?: (record: NewRecord) => Promise<void>,
   ): Promise<void> {
     const { records } = input
     this.#isPreviousAcknowledged = false
@@ -90,12 +90,12 @@ export class Caller {
     this.#isPreviousAcknowledged = false
   }
 
-  isAcknowledged(record: Seed): boolean {
+  isAcknowledged(record: NewRecord): boolean {
     return this.#deliveries.get(record)?.isAcknowledged === true
   }
 
   /** Makes the output of a record that has been sent optional. */
-  allowLoss(record: Seed): void {
+  allowLoss(record: NewRecord): void {
     const { isAcknowledged, uncertainCopies } = this.#deliveries.get(record) ?? produced
     this.#deliveries.set(record, {
       isAcknowledged: false,
@@ -104,7 +104,7 @@ export class Caller {
   }
 
   /** Permits one more copy of the output of a record that has been sent. */
-  allowCopy(record: Seed): void {
+  allowCopy(record: NewRecord): void {
     const { isAcknowledged, uncertainCopies } = this.#deliveries.get(record) ?? produced
     this.#deliveries.set(record, { isAcknowledged, uncertainCopies: uncertainCopies + 1 })
   }
@@ -151,7 +151,7 @@ export class Caller {
 
   async #deliver(
     input: CallInput,
-    record: Seed,
+    record: NewRecord,
     name: string,
     mayGiveUp: boolean,
   ): Promise<Delivery> {

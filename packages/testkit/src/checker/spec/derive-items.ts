@@ -1,6 +1,6 @@
 /** Derives the expected output from the input, as `where` and `match` describe it. */
 import { Buffer } from 'node:buffer'
-import { parseContent, type Seed } from '../../cluster/records/record.ts'
+import { parseContent, type NewRecord } from '../../cluster/records/record.ts'
 import {
   ExactNumber,
   parseExactJson,
@@ -13,7 +13,7 @@ import { describeChoices, type SpecNode } from './spec-node.ts'
 import type { Expectation, Input, Spec } from './spec-types.ts'
 
 interface Candidate {
-  readonly source: Seed
+  readonly source: NewRecord
   /** The record's fields, and its `topic`. */
   readonly fields: Struct
 }

@@ -1,19 +1,19 @@
 /** Decides where a spec's input is stored, and therefore which order Kafka preserves. */
 import { partitionForKey } from '@trimaran/client'
 import type { Origin } from '../assertions/guarantees.ts'
-import { encodeRecord, type Seed } from '../../cluster/records/record.ts'
+import { encodeRecord, type NewRecord } from '../../cluster/records/record.ts'
 import { fingerprint } from '../../cluster/records/fingerprint.ts'
 import type { Expectation, Input, Spec, TopicInput } from './spec-types.ts'
 
 /** Each node leads one, so that a client cannot rely on a single partition or connection. */
 export const defaultPartitions = 3
 
-export type PlacedRecord = Seed & { readonly partition: number }
+export type PlacedRecord = NewRecord & { readonly partition: number }
 
 export const isOrdered = ({ guarantees }: Expectation): boolean =>
   guarantees.some(({ kind }) => kind === 'orderedByKey')
 
-export function repeatsKey(records: readonly (Seed | null)[]): boolean {
+export function repeatsKey(records: readonly (NewRecord | null)[]): boolean {
   const keys = records.map(record => record?.key ?? null).filter(key => key !== null)
   return new Set(keys.map(fingerprint)).size < keys.length
 }
@@ -50,7 +50,7 @@ export function placeRecords(spec: Spec, { topic, records }: TopicInput): Placed
 
 /** Returns the origin of each expected item. */
 export function originsOf(spec: Spec, expectation: Expectation): Map<unknown, Origin> {
-  const sequences = new Map<Seed | null | undefined, string>()
+  const sequences = new Map<NewRecord | null | undefined, string>()
   for (const input of spec.inputs.filter(each => 'topic' in each))
     for (const [at, { partition }] of placeRecords(spec, input).entries())
       sequences.set(input.records[at], `${input.topic}-${partition}`)

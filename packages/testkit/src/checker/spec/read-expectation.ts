@@ -1,6 +1,6 @@
 /** Reads an entry of a spec's `expect`. */
 import type { NewTopicOptions } from '../../cluster/options.ts'
-import type { Seed } from '../../cluster/records/record.ts'
+import type { NewRecord } from '../../cluster/records/record.ts'
 import { fingerprint } from '../../cluster/records/fingerprint.ts'
 import { warn } from '../../support/warnings.ts'
 import { Guarantee, outputForm } from '../assertions/guarantees.ts'
@@ -100,7 +100,7 @@ function lastOfEachKey(
   items: Expectation['items'],
   inputs: readonly Input[],
 ): Expectation['items'] {
-  const topics = new Map<Seed | null, string>(
+  const topics = new Map<NewRecord | null, string>(
     inputs.flatMap(input =>
       'topic' in input ? input.records.map(each => [each, input.topic]) : [],
     ),
@@ -154,7 +154,7 @@ export function readExpectation(
     guarantee.fail('final-values needs records, items, or a match such as [key, value].')
   const canonicalize = topic && schemas.get(topic.text())?.canonicalize
   const all = readItems(node, fields, inputs, schemas).map(({ item, source }) => ({
-    item: canonicalize?.(item as Seed) ?? item,
+    item: canonicalize?.(item as NewRecord) ?? item,
     source,
   }))
   const keyOption = key && { key: key.nonEmptyText() }

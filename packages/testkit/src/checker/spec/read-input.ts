@@ -1,7 +1,7 @@
 /** Reads an entry of a spec's `input`. */
 import { validateHeaderName, validateHeaderValue } from 'node:http'
 import type { NewTopicOptions } from '../../cluster/options.ts'
-import type { Seed } from '../../cluster/records/record.ts'
+import type { NewRecord } from '../../cluster/records/record.ts'
 import { defaultPartitions } from './partitioning.ts'
 import {
   readCommand,
@@ -25,9 +25,9 @@ function generate(count: SpecNode, template: Template): InputRecords {
 
 function readRecords(
   list: SpecNode,
-  read: (entry: SpecNode, n: number | null) => Seed,
+  read: (entry: SpecNode, n: number | null) => NewRecord,
 ): InputRecords {
-  const templates = new Map<Seed, Template>()
+  const templates = new Map<NewRecord, Template>()
   const records = readRepeated(list, (entry, n) => {
     const record = read(entry, n)
     if (n !== null) templates.set(record, later => read(entry, later))

@@ -1,7 +1,12 @@
 /** Reads the kinds of values that several parts of a spec share. */
 import { internalTopics, topicNameError } from '@trimaran/broker'
 import { formatNumber } from '@trimaran/common/tool'
-import { encodeRecord, recordFields, type Seed, serializer } from '../../cluster/records/record.ts'
+import {
+  encodeRecord,
+  recordFields,
+  type NewRecord,
+  serializer,
+} from '../../cluster/records/record.ts'
 import { numberAsWritten } from '../../cluster/records/exact-json.ts'
 import { recordFromJson } from '../../cluster/records/json-record.ts'
 import type { SpecNode } from './spec-node.ts'
@@ -79,8 +84,8 @@ export function readRecord(
   entry: SpecNode,
   n: Position,
   names: readonly string[],
-  serialize?: (record: Seed) => Seed,
-): Seed {
+  serialize?: (record: NewRecord) => NewRecord,
+): NewRecord {
   const { count: _, ...given } = entry.fields([...names, 'count'])
   const fields = Object.values(given).filter(field => field !== undefined)
   if (fields.length === 0) entry.fail(`a record needs one of: ${names.join(', ')}.`)
@@ -92,9 +97,9 @@ export function readRecord(
 /** Fails at `node` if the record cannot be encoded. */
 export function withSerializer(
   node: SpecNode,
-  given: Seed,
-  serialize?: (record: Seed) => Seed,
-): Seed {
+  given: NewRecord,
+  serialize?: (record: NewRecord) => NewRecord,
+): NewRecord {
   const record = { ...given, ...(serialize && { [serializer]: serialize }) }
   node.validate(() => encodeRecord(record))
   return record

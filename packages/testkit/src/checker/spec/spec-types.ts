@@ -4,7 +4,7 @@ import type { GuaranteeOptions } from '../assertions/guarantees.ts'
 import type { UnderFaultsOptions } from '../sweep/under-faults.ts'
 import type { NewTopicOptions, StartClusterOptions } from '../../cluster/options.ts'
 import type { Command, CommandApplication } from '../process/types.ts'
-import type { Seed } from '../../cluster/records/record.ts'
+import type { NewRecord } from '../../cluster/records/record.ts'
 import type { TopicSchemas } from './topic-schemas.ts'
 
 export type CommandLine = Command['command']
@@ -16,12 +16,12 @@ export interface HttpTarget {
 }
 
 /** Generates the record for a value of `$n`. */
-export type Template = (n: number) => Seed
+export type Template = (n: number) => NewRecord
 
 export interface InputRecords {
-  readonly records: readonly Seed[]
+  readonly records: readonly NewRecord[]
   /** For each record that a `count` has generated. */
-  readonly templates: ReadonlyMap<Seed, Template>
+  readonly templates: ReadonlyMap<NewRecord, Template>
 }
 
 export interface TopicInput extends InputRecords {
@@ -51,7 +51,7 @@ export interface Expectation {
   readonly usesInputKey: boolean
   readonly partitioner: 'java' | undefined
   /** `source` is the input record that causes the item, or null for a listed or final item. */
-  readonly items: readonly { readonly item: unknown; readonly source: Seed | null }[]
+  readonly items: readonly { readonly item: unknown; readonly source: NewRecord | null }[]
 }
 
 export interface Spec {

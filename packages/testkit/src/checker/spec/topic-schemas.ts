@@ -6,14 +6,19 @@ import { SchemaError } from '@trimaran/schema/format'
 import type { RecordPart } from '@trimaran/schema/wire-format'
 import { parseExactJson, stringifyExactJson } from '../../cluster/records/exact-json.ts'
 import { isStruct } from '../../cluster/records/fingerprint.ts'
-import { isBytes, parseContent, rejectRecord, type Seed } from '../../cluster/records/record.ts'
+import {
+  isBytes,
+  parseContent,
+  rejectRecord,
+  type NewRecord,
+} from '../../cluster/records/record.ts'
 import type { SpecNode } from './spec-node.ts'
 
 export interface TopicSchemas {
   readonly parts: readonly (readonly [RecordPart, FileSchema])[]
-  readonly serialize: (record: Seed) => Seed
+  readonly serialize: (record: NewRecord) => NewRecord
   /** Rewrites a record in the decoder's notation. A partial key or value stays as it is. */
-  readonly canonicalize: (record: Seed) => Seed
+  readonly canonicalize: (record: NewRecord) => NewRecord
 }
 
 export const decodeOptions = { unquotesLongs: true, mayLackIndexes: true } as const
@@ -80,7 +85,7 @@ export function readSchemas(
   )
   const convert =
     (change: (schema: FileSchema, content: string | object, part: RecordPart) => unknown) =>
-    (record: Seed): Seed =>
+    (record: NewRecord): NewRecord =>
       parts.reduce((changed, [part, schema]) => {
         const content = record[part] ?? null
         if (content === null || isBytes(content)) return changed

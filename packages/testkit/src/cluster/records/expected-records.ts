@@ -9,7 +9,7 @@ import {
   parseContent,
   type RecordBytes,
   recordFields,
-  type Seed,
+  type NewRecord,
   type StoredRecord,
 } from './record.ts'
 import { warn } from '../../support/warnings.ts'
@@ -69,13 +69,13 @@ function valuePattern(content: unknown, bytes: Buffer | null): Struct {
   return json === undefined ? contentPattern(content, bytes) : { wholeJson: [json] }
 }
 
-function withoutAbsentHeaders(item: Seed): Seed {
+function withoutAbsentHeaders(item: NewRecord): NewRecord {
   if (!item.headers) return item
   const present = Object.entries(item.headers).filter(([, content]) => content !== undefined)
   return { ...item, headers: Object.fromEntries(present) }
 }
 
-function patternOf(item: Seed & Struct, encoded: EncodedRecord): Struct {
+function patternOf(item: NewRecord & Struct, encoded: EncodedRecord): Struct {
   if (Object.values(item).every(field => field === undefined)) return {}
   const headerList = encoded.headers.map(({ key, value }) => [key, value] as const)
   const headerBytes = new Map(headerList)
@@ -144,7 +144,7 @@ export class ExpectedRecords {
   ) {
     const patterns = expected.map((given, at) => {
       const where = nameOf(at)
-      const item = (isStoredRecord(given) ? withExactFields(given) : given) as Seed & Struct
+      const item = (isStoredRecord(given) ? withExactFields(given) : given) as NewRecord & Struct
       // An `undefined` field requires absence, which holds for any field that records do not have.
       const absent = Object.keys(item ?? {}).filter(name => item[name] === undefined)
       checkRecordFields(where, item, [...new Set([...expectedFields, ...absent])])

@@ -6,7 +6,7 @@ import {
   type RawRecord,
   recordFields,
   rejectRecord,
-  type Seed,
+  type NewRecord,
   encodeFields,
   headersAsText,
 } from './record.ts'
@@ -60,7 +60,7 @@ function decodeBase64Field(where: string, json: Struct, name: 'key' | 'value'): 
 }
 
 /** Converts a record to produce or to expect. Errors begin with `where`. */
-export function recordFromJson(json: unknown, where: string): Seed {
+export function recordFromJson(json: unknown, where: string): NewRecord {
   checkRecordFields(where, json, jsonFields)
   const withKey = decodeBase64Field(where, json as Struct, 'key')
   const record = { ...decodeBase64Field(where, withKey, 'value') }
@@ -79,7 +79,7 @@ export function recordFromJson(json: unknown, where: string): Seed {
     headerList: headerList.map((header: unknown, at) =>
       isStruct(header) ? decodeBase64Field(`${where}.headerList[${at}]`, header, 'value') : header,
     ),
-  } as Seed
+  } as NewRecord
   const agrees =
     headers === undefined ||
     fingerprint(headers) === fingerprint(headersAsText(encodeFields(where, seed).headers))

@@ -14,7 +14,7 @@ import {
 export type Content = string | Uint8Array | object | null
 
 /** A record for `produce`. */
-export interface Seed {
+export interface NewRecord {
   readonly key?: Content
   /** An omitted value also produces a tombstone. */
   readonly value?: Content
@@ -30,12 +30,9 @@ export interface Seed {
 /** A hidden field of a spec's record, which its copies inherit. It applies the topic's schemas. */
 export const serializer: unique symbol = Symbol('serializer')
 
-interface Serializable extends Seed {
-  readonly [serializer]?: (record: Seed) => Seed
+interface Serializable extends NewRecord {
+  readonly [serializer]?: (record: NewRecord) => NewRecord
 }
-
-/** An alias of `Seed`. */
-export type NewRecord = Seed
 
 /**
  * A record read from a topic. `bytes` is non-enumerable, so assertions and `console.log` ignore it.
@@ -118,7 +115,7 @@ export function checkRecordFields(where: string, record: unknown, valid: readonl
 }
 
 /** The encoding that produced and expected records share. Errors begin with `where`. */
-export function encodeFields(where: string, record: Seed): EncodedRecord {
+export function encodeFields(where: string, record: NewRecord): EncodedRecord {
   const { key = null, value = null, partition = null, timestamp } = record
   if (partition !== null && (!Number.isInteger(partition) || partition < 0))
     rejectRecord(where, `partition must be a non-negative integer, got ${partition}`)
@@ -137,7 +134,10 @@ export function encodeFields(where: string, record: Seed): EncodedRecord {
   }
 }
 
-function listHeaders(where: string, { headers, headerList }: Seed): Required<Seed>['headerList'] {
+function listHeaders(
+  where: string,
+  { headers, headerList }: NewRecord,
+): Required<NewRecord>['headerList'] {
   if (headerList === undefined)
     return Object.entries(headers ?? {}).map(([key, value]) => ({ key, value }))
   if (headers !== undefined) rejectRecord(where, 'set either headers or headerList')

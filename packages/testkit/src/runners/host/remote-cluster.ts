@@ -11,7 +11,7 @@ import { testEndedError } from './host-protocol.ts'
 import {
   encodeRecord,
   type RawRecord,
-  type Seed,
+  type NewRecord,
   type StoredRecord,
   toStored,
 } from '../../cluster/records/record.ts'
@@ -293,7 +293,7 @@ export class RemoteCluster implements TestCluster {
  * Encodes the record's contents as bytes, so that validation happens here rather than in the host
  * process.
  */
-function encodeForHost(newRecord: Seed): Seed {
+function encodeForHost(newRecord: NewRecord): NewRecord {
   const { key, value, headers: headerList } = encodeRecord(newRecord)
   const { headers: _, ...fields } = newRecord
   return { ...fields, key, value, headerList }
