@@ -1,7 +1,7 @@
 /** The bytes of a key, value or header, with lazy decoding. */
 import { isUtf8 } from 'node:buffer'
 import { formatSize } from '@trimaran/diagnostics/format'
-import { parseWithRawNumbers } from '@trimaran/schema/raw-numbers'
+import { parseWithRawNumbers } from '@trimaran/common/raw-numbers'
 
 export type Format = 'json' | 'text' | 'binary' | 'avro' | 'protobuf' | 'kafka'
 

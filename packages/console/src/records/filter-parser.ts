@@ -8,7 +8,7 @@
  *   path    = root { "." name | "[" (number | string | "*") "]" }
  */
 import { parseTimestamp } from '@trimaran/admin/parse-timestamp'
-import { isNumeral } from '@trimaran/schema/raw-numbers'
+import { isNumeral } from '@trimaran/common/raw-numbers'
 
 /** A field name, an array index, or null for every element. */
 export type Step = string | number | null

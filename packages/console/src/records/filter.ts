@@ -1,6 +1,6 @@
 /** Evaluates filters against records, decoding only as much of each record as necessary. */
 import type { Content } from './content.ts'
-import { compare, compareNumerals, isRawNumber, isNumeral } from '@trimaran/schema/raw-numbers'
+import { compare, compareNumerals, isRawNumber, isNumeral } from '@trimaran/common/raw-numbers'
 import { pathText, type Comparison, type Condition, type Path, type Step } from './filter-parser.ts'
 
 /** A record in the form that filters evaluate. */

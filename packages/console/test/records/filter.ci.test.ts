@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { Content } from '../../src/records/content.ts'
-import { compareNumerals } from '@trimaran/schema/raw-numbers'
+import { compareNumerals } from '@trimaran/common/raw-numbers'
 import { csvLine } from '../../src/records/export.ts'
 import { FilterError, parseFilter, pathText } from '../../src/records/filter-parser.ts'
 import { formatCell, collectColumns, compileFilter } from '../../src/records/filter.ts'

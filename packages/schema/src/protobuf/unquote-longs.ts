@@ -1,6 +1,6 @@
 /** Protobuf's JSON mapping quotes 64-bit integers, which Avro and most JSON write as numbers. */
 import { type DescField, type DescMessage, ScalarType } from '@bufbuild/protobuf'
-import { rawNumber } from '../raw-numbers.ts'
+import { rawNumber } from '@trimaran/common/raw-numbers'
 
 const longTypes: readonly (ScalarType | undefined)[] = [
   ScalarType.INT64,

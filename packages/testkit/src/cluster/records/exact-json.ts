@@ -1,5 +1,5 @@
 /** JSON whose numbers keep all their digits. */
-import { compareNumerals, parseWithNumerals, rawNumber } from '@trimaran/schema/raw-numbers'
+import { compareNumerals, parseWithNumerals, rawNumber } from '@trimaran/common/raw-numbers'
 
 /**
  * A JSON number that a double would change. Unlike a bigint, it can have a fraction, and code that

@@ -1,7 +1,7 @@
 /** Defines when two values in an assertion are equal. */
 import { Buffer } from 'node:buffer'
 import { inspect, types } from 'node:util'
-import { canonicalNumeral, isNumeral, isRawNumber } from '@trimaran/schema/raw-numbers'
+import { canonicalNumeral, isNumeral, isRawNumber } from '@trimaran/common/raw-numbers'
 import { ExactNumber, toDouble } from './exact-json.ts'
 
 export type Struct = Readonly<Record<string, unknown>>
