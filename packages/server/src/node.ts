@@ -68,7 +68,7 @@ import type { Wait } from './readiness/unmet-conditions.ts'
 import { mirrorWarnings } from '@trimaran/quorum-recovery/mirror-warnings'
 import { lockdownWarnings } from '@trimaran/quorum-recovery/recovery-lockdown'
 import { PeerBrokerChannel } from '@trimaran/transport/rpc/broker-channel'
-import { type ClientResponse, relayTo } from '@trimaran/transport/rpc/client-request'
+import type { ClientResponse } from '@trimaran/transport/rpc/client-request'
 import { PeerControllerChannel } from '@trimaran/transport/rpc/controller-channel'
 import { decodeEnvelope, encodeEnvelope } from '@trimaran/transport/rpc/envelope'
 import type { UnreachablePeer } from '@trimaran/transport/rpc/peer-links'
@@ -302,9 +302,7 @@ export class ClusterNode {
 
   /** Forwards a request from this node's console to another node. */
   relay(to: NodeId, request: RelayRequest, timeoutMs: number): Promise<ClientResponse> {
-    return relayTo(to, this.#options.links, () =>
-      this.#rpc.request(to, 'clientRequest', completeRequest(request), timeoutMs),
-    )
+    return this.#rpc.request(to, 'clientRequest', completeRequest(request), timeoutMs)
   }
 
   /** Returns a peer's inter-node address, or null if it is unknown. */

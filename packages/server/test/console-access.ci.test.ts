@@ -3,7 +3,7 @@ import { afterEach, expect, test } from 'vitest'
 import { parseConsoleConfig, trustsLoopback } from '../../config/src/console-config.ts'
 import { InProcessRequests } from '../src/in-process/in-process-requests.ts'
 import { ensureConsoleKey, consoleKeyPath } from '../src/console/key-file.ts'
-import { relayTo, serveRelayed } from '../../transport/src/rpc/client-request.ts'
+import { serveRelayed } from '../../transport/src/rpc/client-request.ts'
 import { closePeers } from '@trimaran/test-support/transport/peers'
 import { scratchDirectory } from '@trimaran/test-support/scratch'
 import {
@@ -131,17 +131,14 @@ test.each([
     expect(await serveRelayed(2, {}, { links, answerClient: async () => response })).toMatchObject({
       closeReason,
     })
-    expect(await relayTo(1, sender.links, async () => response)).toBe(response)
   },
 )
 
-test('requests are not relayed to an earlier release, and no large response waits behind another', async () => {
+test('no large response waits behind another', async () => {
   const links = (quality, isUnfinished = false) => ({
     qualityOf: () => quality,
     transfer: () => ({ isUnfinished }),
   })
-  const old = await relayTo(2, links({ relaysClients: false }), async () => response)
-  expect(old.closeReason).toBe('node 2 runs an earlier release, which has no console')
   const reasonOf = async (length: number, isBusy: boolean) => {
     const answerClient = async () => ({ ...response, frame: { length } })
     return (
@@ -155,15 +152,6 @@ test('requests are not relayed to an earlier release, and no large response wait
   expect([await reasonOf(50e6, false), await reasonOf(1e6, true)]).toEqual(['', ''])
   expect(await reasonOf(50e6, true)).toMatch(/busy/)
   expect(await reasonOf(70e6, false)).toMatch(/has 70000000 bytes/)
-})
-
-test('a relayed rejection never has an empty frame, which breaks Fetch on 0.5.0', async () => {
-  const answerClient = async () => ({ frame: new Uint8Array(), closeReason: 'starting' })
-  for (const isBelowOwnSecurity of [false, true]) {
-    const links = { qualityOf: () => ({ isBelowOwnSecurity }) }
-    const { frame, closeReason } = await serveRelayed(2, {}, { links, answerClient })
-    expect([frame.length, closeReason !== '']).toEqual([1, true])
-  }
 })
 
 test('an unresponsive peer holds at most 256 console requests or 16 MiB, and does not block other peers', async () => {

@@ -7,7 +7,7 @@ import { parseAuthorizerSettings } from '@trimaran/metadata'
 
 /**
  * Nodes compare this digest in their Hello messages, the first message on each connection. It is
- * empty without an authorizer, and in the Hello of an earlier release.
+ * empty without an authorizer.
  */
 export function authorizerDigest(properties: ReadonlyMap<string, string>): string {
   const settings = parseAuthorizerSettings(properties)

@@ -6,7 +6,6 @@ import { Keepalive } from './link-state/keepalive.ts'
 import type { LinkTiming } from './link-state/link-timing.ts'
 import type { LinkStream } from './link-stream.ts'
 import type { Link } from './link-types.ts'
-import { ChunkFraming } from './rpc/chunk-framing.ts'
 import type { Hello } from './rpc/envelope.ts'
 import { LaneFraming } from './rpc/lane-framing.ts'
 import type { Direction } from './rpc/peer-links.ts'
@@ -26,26 +25,22 @@ interface LinkOptions {
   readonly onStripesWanted: () => void
 }
 
-/** Builds the layers of a link, as far as the peer's Hello says that it supports them. */
+/** Builds the layers of a link whose peer has sent this Hello. */
 export function createLink(main: LinkStream, hello: Hello, options: LinkOptions): Link {
   const { clock, timing, grant, acceptedNumber, quorumFrameMoved, timedOut, onStripesWanted } =
     options
   const write = (message: readonly Uint8Array[]): void => stream.write(message)
-  const keepalive = hello.supportsKeepalive
-    ? new Keepalive({ clock: keepaliveClock, timing, write, timedOut })
-    : null
-  const roundTripMs = (): number | null => keepalive?.roundTripMs ?? null
+  const keepalive = new Keepalive({ clock: keepaliveClock, timing, write, timedOut })
+  const roundTripMs = (): number | null => keepalive.roundTripMs
   const stream = new StripedStream(main, { roundTripMs, onStripesWanted })
-  const ports = { clock, write, quorumFrameMoved }
   return {
     stream,
     grant,
     keepalive,
     isDialed: acceptedNumber === null,
     number: acceptedNumber ?? hello.linkNumber,
-    framing: hello.supportsMultiplexing ? new LaneFraming(ports) : new ChunkFraming(ports),
+    framing: new LaneFraming({ clock, write, quorumFrameMoved }),
     incarnationId: hello.incarnationId,
-    supportsRelayedRequests: hello.supportsRelayedRequests,
     controllerSettings: hello.controllerSettings,
     authorizerUptimeMs: hello.authorizerDigest === '' ? null : hello.uptimeMs,
   }

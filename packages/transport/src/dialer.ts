@@ -1,8 +1,8 @@
 import type { Clock, HostPort } from '@trimaran/common'
 import type { DnsCache } from '@trimaran/runtime/host-names'
-import { dialTimeoutMs, setupTimeoutMs } from './link-state/link-timing.ts'
+import { dialTimeoutMs, redialBackoff, setupTimeoutMs } from './link-state/link-timing.ts'
 import type { LinkStream } from './link-stream.ts'
-import { rejectionPrefix } from './rpc/rejections.ts'
+import { olderReleaseText, rejectionPrefix } from './rpc/rejections.ts'
 
 export interface DialerPorts {
   readonly clock: Clock
@@ -39,6 +39,8 @@ export class Dialer {
    * worked.
    */
   #addressIndex = 0
+  /** Set after a peer was rejected for its release. Dials repeat that rejection until then. */
+  #pause: { readonly untilMs: number; readonly reason: string } | null = null
 
   constructor(ports: DialerPorts, events: DialEvents) {
     this.#ports = ports
@@ -50,11 +52,14 @@ export class Dialer {
   }
 
   /**
-   * Does nothing while a dial is in progress. Fails synchronously if the host has no known address.
+   * Does nothing while a dial is in progress. Fails synchronously if dials are paused, or the host
+   * has no known address.
    */
   dial(target: HostPort): void {
     if (this.isDialing) return
-    const { names } = this.#ports
+    const { clock, names } = this.#ports
+    if (this.#pause !== null && clock.monotonicMs() < this.#pause.untilMs)
+      return this.#events.failed(this.#pause.reason, this.#pause.reason)
     names.refresh(target.host)
     const addresses = names.addressesOf(target.host)
     if (addresses.length > 0) this.#attempt(target, addresses, addresses.length)
@@ -63,6 +68,11 @@ export class Dialer {
         names.describeLookupFailure(target.host) ?? `${target.host} has no address`,
         null,
       )
+  }
+
+  /** Ends a pause, because the peer has been upgraded. */
+  resume(): void {
+    this.#pause = null
   }
 
   /** Cancels the dials in progress without reporting a failure. */
@@ -109,6 +119,9 @@ export class Dialer {
       if (rejectionReason === null) this.#addressIndex = addresses.indexOf(address)
       else {
         stream.destroy()
+        const untilMs = clock.monotonicMs() + redialBackoff.olderReleaseMs
+        if (rejectionReason.includes(olderReleaseText))
+          this.#pause = { untilMs, reason: rejectionReason }
         fail(rejectionReason, rejectionReason, false)
       }
     })

@@ -15,6 +15,7 @@ import { PeerConnection } from './link-state/peer-connection.ts'
 import type { LinkStream } from './link-stream.ts'
 import { LinkHealth } from './link-health.ts'
 import type { GrpcLinksOptions, Link, Peer } from './link-types.ts'
+import { releaseRejectionReason } from './peer-release.ts'
 import { AddressGossip } from './copy-detection/address-gossip.ts'
 import {
   type RestoredCopyGuard,
@@ -227,15 +228,13 @@ export class GrpcLinks implements PeerLinks {
     return latestTransfer(framings, lane, direction)
   }
 
-  /** Returns the capabilities and security of the link to a node, or null without a link. */
+  /** Returns the security of the link to a node and its settings, or null without a link. */
   qualityOf(nodeId: NodeId): LinkQuality | null {
     const links = this.#linksTo(nodeId)
     if (links.length === 0) return null
     const isPlain = links.some(({ grant }) => !grant.isAuthenticated)
-    const relaysClients = links.every(link => link.supportsRelayedRequests)
     const controllerSettings = links.at(-1)?.controllerSettings ?? []
     return {
-      relaysClients,
       controllerSettings,
       incarnationId: links.at(-1)?.incarnationId,
       authorizerUptimeMs: links.at(-1)?.authorizerUptimeMs ?? null,
@@ -470,7 +469,11 @@ export class GrpcLinks implements PeerLinks {
   }
 
   #firstFrame(stream: LinkStream, onHello: (hello: Hello) => void): void {
+    let isFirst = true
     stream.onMessage(message => {
+      // A rejected peer may have sent more after its Hello.
+      if (!isFirst) return
+      isFirst = false
       const hello = tryDecodeHello(message)
       if (hello !== null) return onHello(hello)
       this.#options.logEvent('warn', 'closed a link whose peer did not identify itself')
@@ -480,7 +483,9 @@ export class GrpcLinks implements PeerLinks {
 
   /** Returns why the Hello's sender is rejected, or null. `expected` is the dialed node, if any. */
   #rejectionReason(hello: Hello, expected: NodeId | null): string | null {
-    const rejectionReason = claimRejectionReason(hello, this.#options, expected)
+    const rejectionReason =
+      claimRejectionReason(hello, this.#options, expected) ??
+      releaseRejectionReason(hello, this.#options.nodeId)
     if (rejectionReason !== null) return rejectionReason
     const copyRejection = this.#copyGuard?.rejectionReason(hello) ?? null
     const linked = this.#linksTo(hello.nodeId)[0]
@@ -508,6 +513,7 @@ export class GrpcLinks implements PeerLinks {
     })
     peer.lastRejection = null
     peer.failedDialCount = 0
+    peer.dialer.resume()
     // Each side sends on its first link, so one with fewer permissions (scopes) must be replaced.
     connection.add(link, ({ grant }) => grant.scopes.length < link.grant.scopes.length)
     link.stream.onMessage(message => this.#onMessage(peer, link, message))
@@ -529,7 +535,7 @@ export class GrpcLinks implements PeerLinks {
   }
 
   #onMessage(peer: Peer, link: Link, message: Buffer): void {
-    if (this.#closed || link.keepalive?.receive(message) === true) return
+    if (this.#closed || link.keepalive.receive(message)) return
     const { stream, framing } = link
     let frame: Uint8Array | null
     try {

@@ -23,12 +23,13 @@ import { setupTimeoutMs } from './link-state/link-timing.ts'
 import { joinStreams, type LinkStream, StreamPairs } from './link-stream.ts'
 import { InterNodePort } from '@trimaran/listener/inter-node-port'
 import { securedPreface } from '@trimaran/protocol'
+import { upgradeAdvice } from './peer-release.ts'
 import { tryDecodeHello } from './rpc/envelope.ts'
-import type { ClaimedIdentity } from './rpc/rejections.ts'
+import { type ClaimedIdentity, rejectionPrefix } from './rpc/rejections.ts'
 
 /**
  * The maximum gRPC message size. Large frames are split into pieces of at most 1 MiB
- * (rpc/frame-assembler.ts), so a much larger message is invalid.
+ * (rpc/frame-pieces.ts), so a much larger message is invalid.
  */
 const messageBytesMax = 2 * 1024 * 1024
 /**
@@ -55,7 +56,7 @@ type ServerCall = Grpc.ServerDuplexStream<Buffer, Buffer>
 const commonOptions: Grpc.ChannelOptions = {
   'grpc.max_receive_message_length': messageBytesMax,
   'grpc.max_send_message_length': messageBytesMax,
-  // A fallback for connections without a `Keepalive`, such as those of earlier releases.
+  // Covers the connections that no `Keepalive` watches, such as those that have sent no Hello.
   'grpc.keepalive_time_ms': setupTimeoutMs / 2,
   'grpc.keepalive_timeout_ms': setupTimeoutMs,
   'grpc.enable_channelz': 0,
@@ -189,17 +190,17 @@ export class GrpcTransport {
     const serve = (direction: 'incoming' | 'outgoing') => (call: ServerCall) => {
       const [linkId] = call.metadata.get(linkIdKey)
       // Send the headers immediately. Once they arrive, a client writes directly to its HTTP/2
-      // stream, and a client of release 0.1.0 stops retaining sent messages.
+      // stream.
       call.sendMetadata(new grpc.Metadata())
       const stream = serverStream(call, receivedBytesMax)
-      const http2Stream = typeof linkId === 'string' ? acceptedStream(call.getPath(), linkId) : null
+      if (typeof linkId !== 'string')
+        return stream.destroy(`${rejectionPrefix}the stream has no link id; ${upgradeAdvice}`)
+      const http2Stream = acceptedStream(call.getPath(), linkId)
       if (http2Stream !== null && this.#usesRawStreams) stream.useRawStream(http2Stream)
       stream.onHeaders()
       // The grant is part of the key, so that a less privileged stream cannot be paired with a more
       // privileged one.
-      const pairKey = `${grantKey(grant)} ${String(linkId)}`
-      // An early build of release 0.1.0 sends no link id, and uses one stream for both directions.
-      const link = typeof linkId === 'string' ? this.#pairs.add(pairKey, stream, direction) : stream
+      const link = this.#pairs.add(`${grantKey(grant)} ${linkId}`, stream, direction)
       if (link === null) return
       this.#grants.set(link, grant)
       accept(link, call.getPeer().replace(/:\d+$/, ''))
@@ -298,11 +299,7 @@ export class GrpcTransport {
       client.close()
       securing.abort()
       this.#clients.delete(client)
-      const { OK, UNIMPLEMENTED } = grpc.status
-      // An early build of release 0.1.0 does not implement the second stream, and responds on the
-      // first.
-      if (path !== linkBackPath || code !== UNIMPLEMENTED)
-        stream.finish(code === OK ? null : (securing.rejection ?? details))
+      stream.finish(code === grpc.status.OK ? null : (securing.rejection ?? details))
     })
     return stream
   }

@@ -1,3 +1,4 @@
+import { productVersion } from '@trimaran/common/tool'
 import type { GrpcLinksOptions } from './link-types.ts'
 import { encodeEnvelope, type Hello } from './rpc/envelope.ts'
 
@@ -7,7 +8,7 @@ export type HelloTarget = Pick<Hello, 'toNodeId'> &
 
 /**
  * Encodes this node's Hello, the first message on each link, which identifies the node and its
- * capabilities. `boundPort` is advertised if the configured port is 0.
+ * release. `boundPort` is advertised if the configured port is 0.
  */
 export function encodeHello(
   options: GrpcLinksOptions,
@@ -33,6 +34,7 @@ export function encodeHello(
       controllerSettings: options.controllerSettings ?? [],
       authorizerDigest: options.authorizerDigest ?? '',
       uptimeMs,
+      release: productVersion,
       copyDetection,
     },
   })

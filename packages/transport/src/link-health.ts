@@ -1,5 +1,5 @@
 import type { Clock, LogEvent, NodeId } from '@trimaran/common'
-import { rejectionPrefix, restoredCopyText } from './rpc/rejections.ts'
+import { olderReleaseText, rejectionPrefix, restoredCopyText } from './rpc/rejections.ts'
 import type { UnreachablePeer } from './rpc/peer-links.ts'
 
 /** Shorter outages, such as a restart or a staggered startup, do not produce a warning. */
@@ -7,11 +7,15 @@ export const outageWarningMs = 5_000
 /** Frames dropped for the same reason are logged once per interval, with a count. */
 const dropsIntervalMs = 10_000
 /**
- * How long the warning about a rejected restored copy (a node started from a backup of another
- * node's data) lasts. Such a node redials every second, so after this long without a dial it has
- * been stopped or reconfigured.
+ * How long the warning about a rejected node lasts. Such a node redials every second, so after this
+ * long without a dial it has been stopped or reconfigured.
  */
-const copyWarningMs = 5_000
+const rejectionWarningMs = 5_000
+/** The rejections that cause a health warning, by a text in their reason. */
+const rejectionHeadlines = new Map([
+  [restoredCopyText, 'A restored copy is rejected'],
+  [olderReleaseText, 'The nodes run incompatible releases'],
+])
 
 interface Outage {
   readonly nodeId: NodeId | null
@@ -32,7 +36,8 @@ export class LinkHealth {
   readonly #outages = new Map<NodeId | string, Outage>()
   readonly #unsentCounts = new Map<NodeId, number>()
   readonly #drops = new Map<string, { count: number; loggedMs: number }>()
-  #rejectedCopy: { readonly reason: string; readonly untilMs: number } | null = null
+  /** The latest rejection for each headline. */
+  readonly #rejections = new Map<string, { readonly reason: string; readonly untilMs: number }>()
 
   constructor(ports: { readonly clock: Clock; readonly logEvent: LogEvent }) {
     this.#clock = ports.clock
@@ -52,15 +57,17 @@ export class LinkHealth {
   }
 
   warnings(): readonly string[] {
-    const copy = this.#rejectedCopy
-    if (copy === null || this.#clock.monotonicMs() > copy.untilMs) return []
-    return [`A restored copy is rejected: ${copy.reason.replace(rejectionPrefix, '')}.`]
+    const nowMs = this.#clock.monotonicMs()
+    return [...this.#rejections]
+      .filter(([, { untilMs }]) => nowMs <= untilMs)
+      .map(([headline, { reason }]) => `${headline}: ${reason.replace(rejectionPrefix, '')}.`)
   }
 
   /** Records that either side rejected a link. */
   onRejected(reason: string): void {
-    if (reason.includes(restoredCopyText))
-      this.#rejectedCopy = { reason, untilMs: this.#clock.monotonicMs() + copyWarningMs }
+    const untilMs = this.#clock.monotonicMs() + rejectionWarningMs
+    for (const [text, headline] of rejectionHeadlines)
+      if (reason.includes(text)) this.#rejections.set(headline, { reason, untilMs })
   }
 
   /** `nodeId` is null for a bootstrap server. */

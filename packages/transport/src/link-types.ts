@@ -13,7 +13,7 @@ import type { LinkTiming } from './link-state/link-timing.ts'
 import type { PeerConnection } from './link-state/peer-connection.ts'
 import type { StripedStream } from './striping/striped-stream.ts'
 import type { RestoredCopyGuard } from './copy-detection/copy-guard.ts'
-import type { Framing } from './rpc/lane-framing.ts'
+import type { LaneFraming } from './rpc/lane-framing.ts'
 import type { PeerAddress } from './rpc/peer-links.ts'
 import type { ControllerSettings } from './controller-settings.ts'
 
@@ -63,11 +63,9 @@ export interface Link {
   readonly isDialed: boolean
   /** The `linkNumber` in the Hello of the accepting node. */
   readonly number: number
-  readonly framing: Framing
-  readonly keepalive: Keepalive | null
+  readonly framing: LaneFraming
+  readonly keepalive: Keepalive
   readonly incarnationId: Uuid
-  /** True if the peer supports relayed Kafka requests from the console and the schema registry. */
-  readonly supportsRelayedRequests: boolean
   readonly controllerSettings: ControllerSettings
   /** The peer's uptime in its Hello, or null if it has no authorizer. */
   readonly authorizerUptimeMs: number | null

@@ -1,9 +1,8 @@
 import { expect, test } from 'vitest'
 import { ClusterError, concatBytes, Prng } from '@trimaran/common'
 import { SimClock } from '@trimaran/common/testing/sim-clock'
-import { ChunkFraming } from '../src/rpc/chunk-framing.ts'
 import { encodePart, encodeReceipt } from '../src/rpc/envelope.ts'
-import { frameBytesMax } from '../src/rpc/frame-assembler.ts'
+import { frameBytesMax } from '../src/rpc/frame-pieces.ts'
 import { LaneFraming } from '../src/rpc/lane-framing.ts'
 
 const mebibyte = 1024 * 1024
@@ -15,12 +14,12 @@ function frameOf(name, sizeBytes) {
 }
 
 /** Two ends of a link with a bandwidth, a delay and buffers without a limit, in virtual time. */
-function link(bytesPerMs, delayMs = 1, Framing = LaneFraming) {
+function link(bytesPerMs, delayMs = 1) {
   const clock = new SimClock()
   const ends = [0, 1].map(index => {
     let freeMs = 0
     const end = { arrived: [], messageCount: 0, moved: [] }
-    end.framing = new Framing({
+    end.framing = new LaneFraming({
       clock,
       quorumFrameMoved: direction => end.moved.push(direction),
       write(pieces) {
@@ -133,7 +132,6 @@ test('records of any size are accepted, other frames and queues have limits, and
   expect([framing.send(huge, 'records'), framing.send(huge, 'records')]).toEqual([null, null])
   expect(framing.send(frameOf(1, 10), 'records')).toMatch(/already queued for the link/)
   expect(framing.send(frameOf(1, 10), 'quorum')).toBeNull()
-  expect(new ChunkFraming(ports).send(huge, 'records')).toMatch(/upgrade it/)
 
   const receive = message => () => new LaneFraming(ports).receive(concatBytes(message))
   const piece = [new Uint8Array(10)]
@@ -145,13 +143,4 @@ test('records of any size are accepted, other frames and queues have limits, and
     encodeReceipt(1),
   ])
     expect(receive(message)).toThrow(ClusterError)
-})
-
-test('the chunks of a node without lanes count as progress, and it gets no receipts', () => {
-  const { clock, a, b } = link(1_000, 1, ChunkFraming)
-  a.framing.send(frameOf(1, 3 * mebibyte), 'records')
-  clock.advance(1_500)
-  expect(b.framing.transfer('records', 'incoming').isUnfinished).toBe(true)
-  clock.advance(2_000)
-  expect([b.arrived.length, b.messageCount]).toEqual([1, 0])
 })

@@ -87,7 +87,7 @@ test("a peer that reflects a node's nonce and proof is rejected", async () => {
   const port = await listen(async socket => {
     const { nonce, methods } = await offerOf(socket)
     socket.write(
-      encodeFrame(messages.choice, { nonce, version: 1, method: methods[0], authError: '' }),
+      encodeFrame(messages.choice, { nonce, version: 2, method: methods[0], authError: '' }),
     )
     const [{ mac }] = (await readMessage(socket, messages.proofs)).message.proofs
     socket.write(encodeFrame(messages.result, { ...emptyResult, mac }))
@@ -98,11 +98,12 @@ test("a peer that reflects a node's nonce and proof is rejected", async () => {
 })
 
 test.for([
-  ['b', ['inter-broker', 'controller']],
-  ['c', expect.stringMatching(/does not know the password/)],
+  ['b', 2, ['inter-broker']],
+  ['c', 2, ['controller']],
+  ['b', 0, expect.stringMatching(/runs a release before/)],
 ])(
-  'an acceptor of version 0 must prove the inter-broker password: user %s',
-  async ([user, outcome]) => {
+  'an acceptor gets only the scope of the password that it proves: user %s, version %i',
+  async ([user, version, outcome]) => {
     // This acceptor follows docs/reference/inter-node-protocol.md, so it also pins the key
     // derivation.
     const port = await listen(async socket => {
@@ -111,7 +112,7 @@ test.for([
         nonce: Buffer.alloc(32),
         method: 'inter-broker password',
         authError: '',
-        version: 0,
+        version,
       })
       socket.write(choice)
       await readMessage(socket, messages.proofs)
@@ -146,15 +147,20 @@ test('a dial that is redirected to its own node, or to a third, opens no link', 
   expect([...a.seen, ...third.seen].filter(event => event.startsWith('reachable'))).toEqual([])
 })
 
-/** Returns node 3's result for an offer to node 2, and the MACs that the manual specifies. */
-async function rejectedOffer(version) {
+/** Sends node 3 an offer that is meant for node 2. */
+async function sendOffer(version) {
   const socket = open((await node(3, secret)).port)
   const claim = { clusterId: 'cluster-a', nodeId: 1, toNodeId: 2 }
   const methods = ['inter-broker secret']
   const offer = encodeFrame(messages.offer, { ...claim, nonce: Buffer.alloc(32), methods, version })
   socket.write(Buffer.concat([preface, offer]))
-  const choice = (await readMessage(socket, messages.choice)).frame
-  const macOf = secretMac(offer, choice)
+  return { socket, offer, choice: await readMessage(socket, messages.choice) }
+}
+
+/** Returns node 3's result for that offer, and the MACs that the manual specifies. */
+async function rejectedOffer() {
+  const { socket, offer, choice } = await sendOffer(2)
+  const macOf = secretMac(offer, choice.frame)
   const proofs = [{ user: '', mac: macOf('dialling') }]
   socket.write(encodeFrame(messages.proofs, { proofs, scram: [] }))
   const { mac, identityError } = (await readMessage(socket, messages.result)).message
@@ -172,11 +178,15 @@ const secretMac =
       .update(Buffer.concat([Buffer.from(`${label}\0`), offer, choice, Buffer.from(reason)]))
       .digest()
 
-test('the MAC of a rejection covers its reason, unless the initiator is too old to verify that', async () => {
-  const current = await rejectedOffer(2)
-  expect(current.mac).toEqual(current.macOf('rejecting', current.identityError))
-  const released = await rejectedOffer(0)
-  expect(released.mac).toEqual(released.macOf('accepting'))
+test('the MAC of a rejection covers its reason', async () => {
+  const { mac, macOf, identityError } = await rejectedOffer()
+  expect(mac).toEqual(macOf('rejecting', identityError))
+})
+
+test.for([0, 1])('an offer of version %i is rejected with upgrade advice', async version => {
+  const { message } = (await sendOffer(version)).choice
+  expect(message.method).toBe('')
+  expect(message.authError).toMatch(/runs a release before .*stop all nodes/)
 })
 
 test.for([
@@ -184,7 +194,7 @@ test.for([
   [2, ['rejecting', 'wrong node'], '', /does not know the password/],
   [2, ['rejecting', 'wrong node'], 'cluster id x', /does not know the password/],
   [2, ['accepting'], 'cluster id x', /does not know the password/],
-  [1, ['accepting'], 'wrong node', /wrong node/],
+  [1, ['accepting'], 'wrong node', /runs a release before/],
 ])(
   'an acceptor of version %i that signs %j and reports "%s" yields %s',
   async ([version, signed, identityError, outcome]) => {
@@ -397,7 +407,7 @@ test('a secured peer has 200 ms for its first response, and the dial timeout for
     breakAnd(async socket => {
       const { nonce, methods } = await offerOf(socket)
       socket.write(
-        encodeFrame(messages.choice, { nonce, version: 1, method: methods[0], authError: '' }),
+        encodeFrame(messages.choice, { nonce, version: 2, method: methods[0], authError: '' }),
       )
       socket.once('data', resolve)
     }),

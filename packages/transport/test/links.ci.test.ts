@@ -1,13 +1,6 @@
 import { channel } from 'node:diagnostics_channel'
 import { connect } from 'node:http2'
 import { type AddressInfo, connect as connectTcp, createServer } from 'node:net'
-import {
-  Client,
-  credentials,
-  Server,
-  ServerCredentials,
-  type ServerDuplexStream,
-} from '@grpc/grpc-js'
 import { afterEach, expect, test, vi } from 'vitest'
 import { freeBuffer, isOwned, markOwned } from '@trimaran/common'
 import { GrpcTransport } from '../src/grpc-transport.ts'
@@ -209,53 +202,16 @@ test('a stream that sends frames before its hello is closed', async () => {
   transport.close()
 })
 
-test('a node of version 0.1.0, which has one stream for both directions, is linked whichever side dials', async () => {
-  const asIs = (bytes: Buffer): Buffer => bytes
-  const link = {
-    path: '/trimaran.Peer/Link',
-    requestStream: true,
-    responseStream: true,
-    requestSerialize: asIs,
-    requestDeserialize: asIs,
-    responseSerialize: asIs,
-    responseDeserialize: asIs,
-  }
-  const oldServer = new Server()
-  oldServer.addService(
-    { link },
-    {
-      link: (call: ServerDuplexStream<Buffer, Buffer>) =>
-        call.on('data', bytes => call.write(bytes)),
-    },
-  )
-  const oldPort = await new Promise<number>(bound =>
-    oldServer.bindAsync('127.0.0.1:0', ServerCredentials.createInsecure(), (_, port) =>
-      bound(port),
-    ),
-  )
-  const transport = await GrpcTransport.load()
-  const dialled = transport.dial('127.0.0.1', oldPort)
-  // The link survives the rejection of its second stream, which happens within the first rounds.
-  for (let round = 0; round < 50; round++) {
-    dialled.write([Buffer.from([round])])
-    expect(await new Promise(echoed => dialled.onMessage(echoed))).toEqual(Buffer.from([round]))
-  }
-
-  const port = await transport.listen(
-    { host: '127.0.0.1', port: 0 },
-    {
-      accept: stream => stream.onMessage(message => stream.write([message])),
-      clients: socket => socket.destroy(),
-      logEvent: () => {},
-    },
-  )
-  const oldClient = new Client(`127.0.0.1:${port}`, credentials.createInsecure())
-  const call = oldClient.makeBidiStreamRequest(link.path, asIs, asIs).on('error', () => {})
-  call.write(Buffer.from('hello'))
-  expect(String(await new Promise(echoed => call.on('data', echoed)))).toBe('hello')
-  oldClient.close()
-  transport.close()
-  oldServer.forceShutdown()
+test('a stream without a link id is rejected', async () => {
+  const session = connect(`http://127.0.0.1:${(await peer(1)).port}`)
+  const stream = session.request({
+    ':method': 'POST',
+    ':path': '/trimaran.Peer/Link',
+    'content-type': 'application/grpc+proto',
+  })
+  const trailers = await new Promise(ended => stream.resume().on('trailers', ended))
+  expect(decodeURI(trailers['grpc-message'])).toMatch(/^refused: .*upgrade all nodes to/)
+  session.destroy()
 })
 
 test('a stream whose other half never comes is closed', async () => {

@@ -13,7 +13,7 @@ import {
 import { errorCodes } from '@trimaran/protocol'
 import { calls, decodeEnvelope, encodeEnvelope, envelopeMessages } from '../src/rpc/envelope.ts'
 import type { Envelope, PeerRequestKind } from '../src/rpc/envelope.ts'
-import { splitFrame, FrameAssembler, pieceBytesMax } from '../src/rpc/frame-assembler.ts'
+import { PieceJoiner, pieceBytesMax, sliceFrame } from '../src/rpc/frame-pieces.ts'
 import { quorumMessages } from '../src/rpc/quorum-wire-codec.ts'
 import { decodeFrame, encodePieces, readInt } from '../src/rpc/wire.ts'
 
@@ -47,7 +47,6 @@ const envelopeFields: Fields = {
   request: oneOf(3, Object.entries(calls), call => call.request, { id: int(1) }),
   response: oneOf(4, Object.entries(calls), call => call.response, { id: int(1) }),
   failure: nullable(message(5, envelopeMessages.failure)),
-  chunk: nullable(message(6, envelopeMessages.chunk)),
 }
 
 function oneOf<M extends { readonly number: number }>(
@@ -123,11 +122,10 @@ function plain(value: unknown): unknown {
 }
 
 function randomEnvelopes(prng: Prng): Envelope[] {
-  const { hello, failure, chunk } = envelopeMessages
+  const { hello, failure } = envelopeMessages
   const envelopes: Envelope[] = [
     { kind: 'hello', hello: randomMessage(hello, prng) },
     { kind: 'failure', failure: randomMessage(failure, prng) },
-    { kind: 'chunk', chunk: randomMessage(chunk, prng) },
   ]
   for (const [kind, { fields }] of Object.entries(quorumMessages))
     envelopes.push({ kind: 'quorum', message: { kind, ...randomMessage(fields, prng) } as never })
@@ -186,24 +184,15 @@ test('a frame is split and reassembled, and a wrong size is rejected', () => {
   const cuts = [0, 1, 5, 5, 1030, pieceBytesMax - 1, 2 * pieceBytesMax, frame.length]
   const parts = cuts.slice(1).map((end, index) => frame.subarray(cuts[index], end))
   for (const given of [[frame], parts]) {
-    const messages = splitFrame(given)
-    expect(messages).toHaveLength(4)
-    const assembler = new FrameAssembler()
-    const frames = messages.map(message => assembler.add(concatBytes(message)))
+    const slices = sliceFrame(given, pieceBytesMax)
+    expect(slices).toHaveLength(4)
+    const joiner = new PieceJoiner(frame.length)
+    const frames = slices.map(slice => joiner.add(frame.length, concatBytes(slice)))
     expect(frames.slice(0, 3)).toEqual([null, null, null])
     expect(Buffer.compare(frames[3] as Uint8Array, frame)).toBe(0)
   }
-  const lying = concatBytes(
-    encodeEnvelope({ kind: 'chunk', chunk: { sizeBytes: 2, piece: new Uint8Array(3) } }),
-  )
-  expect(() => new FrameAssembler().add(lying)).toThrow(ClusterError)
-  const endless = concatBytes(
-    encodeEnvelope({
-      kind: 'chunk',
-      chunk: { sizeBytes: 2 ** 40, piece: new Uint8Array(3) },
-    }),
-  )
-  expect(() => new FrameAssembler().add(endless)).toThrow(ClusterError)
+  for (const sizeBytes of [2, 2 ** 40])
+    expect(() => new PieceJoiner(100).add(sizeBytes, new Uint8Array(3))).toThrow(ClusterError)
 })
 
 test('record buffers are not copied, and the length prefixes match protobufjs', () => {

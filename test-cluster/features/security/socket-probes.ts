@@ -5,6 +5,7 @@ import { get as httpsGet } from 'node:https'
 import { connect, type Socket } from 'node:net'
 import { connect as connectTls } from 'node:tls'
 import type { HostPort } from '@trimaran/common'
+import { productVersion } from '@trimaran/common/tool'
 import { apis, errorCodes } from '@trimaran/protocol'
 import { GrpcTransport } from '@trimaran/transport/grpc-transport'
 import { encodeEnvelope } from '@trimaran/transport/rpc/envelope'
@@ -73,6 +74,7 @@ export async function probeInterNode({
     linkNumber: 0,
     stripeNumber: 0,
     uptimeMs: 0,
+    release: productVersion,
   }
   link.write(encodeEnvelope({ kind: 'hello', hello: { ...identity, ...rest } }))
   return new Promise<'served' | 'rejected' | null>(resolve => {

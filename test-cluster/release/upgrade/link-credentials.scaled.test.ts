@@ -6,6 +6,7 @@ import { judge } from '@trimaran/chaos/history'
 import { HistoryFile, readHistory } from '@trimaran/chaos/history-file'
 import { Load } from '@trimaran/chaos/load/load'
 import { singleTopic } from '@trimaran/chaos/load/topics'
+import { productVersion } from '@trimaran/common/tool'
 import { loadConfig } from '@trimaran/config/server-config'
 import { checkStartup } from '@trimaran/server/exposure/check'
 import { GrpcTransport } from '@trimaran/transport/grpc-transport'
@@ -16,8 +17,8 @@ import { expect, onTestFinished, test } from 'vitest'
 import { scratchDirectory } from '@trimaran/test-support/scratch'
 import { logEntries } from '../../support/cli-cluster.ts'
 import { cliMain, until } from '../../support/run.ts'
-import { isCiTier } from '../../support/tier.ts'
 import { hasRelease, extractRelease } from './release.ts'
+import { previousRelease as release } from './mixed-cluster.ts'
 import {
   brokerUser,
   clusterId,
@@ -27,8 +28,6 @@ import {
   SecuredCluster,
 } from './secured-cluster.ts'
 
-/** The newest release in CI, which builds it anyway, and otherwise the first with secured links. */
-const release = isCiTier ? '0a70170' : '565b1ec'
 const scratch = scratchDirectory()
 const scratchForOpenLinks = scratchDirectory()
 const secret = { 'node.link.secret': 'the secret that replaces the passwords' }
@@ -77,6 +76,7 @@ async function outsider(cluster: SecuredCluster, credentials = null) {
       ...address,
       ...empty,
       uptimeMs: 0,
+      release: productVersion,
       incarnationId: clusterId,
       supportsMultiplexing: true,
       linkNumber: 0,

@@ -7,6 +7,10 @@ import { procText } from '../../support/proc.ts'
 import { cliMain, until } from '../../support/run.ts'
 
 const electionsMax = 6
+/** The commit of the only release from which a rolling upgrade is supported. */
+export const previousRelease = '0a70170'
+/** The metadata format of a cluster that uses no feature that needs a higher one. */
+const defaultFormat = 2
 
 export type Version = 'old' | 'new'
 
@@ -16,11 +20,9 @@ export type Version = 'old' | 'new'
 export class MixedCluster {
   readonly cluster: CliCluster
   readonly #mains: Record<Version, string>
-  readonly #oldFormat: number
   readonly #pids = new Map<number, number>()
 
-  constructor(cluster: CliCluster, oldMain: string, oldFormat = 1) {
-    this.#oldFormat = oldFormat
+  constructor(cluster: CliCluster, oldMain: string) {
     this.cluster = cluster
     this.#mains = { old: oldMain, new: cliMain }
     for (const node of cluster.nodeIds) this.#pids.set(node, cluster.pid(node))
@@ -54,7 +56,7 @@ export class MixedCluster {
    */
   async expectOldFormat(down?: number): Promise<void> {
     for (const version of await this.formatVersions(down))
-      assert.equal(version, this.#oldFormat, 'the format alongside an old node')
+      assert.equal(version, defaultFormat, 'the format alongside an old node')
   }
 
   async restartAs(version: Version, node: number): Promise<void> {

@@ -1,16 +1,12 @@
-/** Follows "Avoid the Fetch fault" in docs/operate/upgrades.md. */
 import { readLogTail } from '@trimaran/local-cluster/processes/node-log'
 import { allocatePorts } from '@trimaran/test-support/ports'
 import { scratchDirectory } from '@trimaran/test-support/scratch'
 import { ClusterClient, Producer } from 'trimaran/client'
 import { expect, onTestFinished, test } from 'vitest'
 import { CliCluster } from '../../support/cli-cluster.ts'
-import { isCiTier } from '../../support/tier.ts'
-import { MixedCluster } from './mixed-cluster.ts'
+import { MixedCluster, previousRelease as release } from './mixed-cluster.ts'
 import { hasRelease, extractRelease } from './release.ts'
 
-/** The newest release in CI, which builds it anyway, or else the last with the Fetch fault. */
-const release = isCiTier ? '0a70170' : 'dce781a'
 const scratch = scratchDirectory()
 const eventually = { timeout: 30_000 }
 
@@ -32,7 +28,7 @@ test.skipIf(!hasRelease(release))(
     })
     onTestFinished(() => cluster.destroy())
     await cluster.launch(oldMain)
-    const mixed = new MixedCluster(cluster, oldMain, 2)
+    const mixed = new MixedCluster(cluster, oldMain)
     await cluster.createTopic('orders', 1)
     const client = new ClusterClient({ bootstrapServers: cluster.bootstrapServers })
     onTestFinished(() => client.close())

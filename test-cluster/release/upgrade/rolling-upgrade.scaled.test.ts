@@ -16,25 +16,9 @@ import { CliCluster } from '../../support/cli-cluster.ts'
 import { allocatePorts } from '@trimaran/test-support/ports'
 import { measured, until } from '../../support/run.ts'
 import { isCiTier } from '../../support/tier.ts'
-import { MixedCluster, type Version } from './mixed-cluster.ts'
+import { MixedCluster, previousRelease as release, type Version } from './mixed-cluster.ts'
 import { hasRelease, extractRelease } from './release.ts'
 
-/**
- * The releases that support a rolling upgrade. CI upgrades the newest in the first test, and the
- * oldest in the second.
- */
-const releases = [
-  { commit: 'b01e947', format: 1 },
-  { commit: '565b1ec', format: 2 },
-  // A cluster enters formats 3 and 4 only with tiered storage.
-  { commit: '62c014b', format: 2 },
-  { commit: 'dce781a', format: 2 },
-  // It enters format 5 only with a mirror or a dead-letter queue.
-  { commit: '86d13bf', format: 2 },
-  // It enters format 6 only with a streams group or an ACL with a subnet.
-  { commit: '0a70170', format: 2 },
-]
-const release = releases[0].commit
 const settings = {
   ...logCleanerSettings,
   ...transactionSettings,
@@ -94,18 +78,17 @@ const servingIn = (mixed: MixedCluster, load) => async (version: Version, topic:
   await mixed.expectOldFormat()
 }
 
-test.for(isCiTier ? releases.slice(-1) : releases)(
-  'a cluster of $commit is upgraded node by node under load, and loses nothing',
+test.skipIf(!hasRelease(release))(
+  `a cluster of ${release} is upgraded node by node under load, and loses nothing`,
   { timeout: 600_000 },
-  async ({ commit, format }, { skip }) => {
-    skip(!hasRelease(commit))
+  async () => {
     const scratch = mkdtempSync(join(tmpdir(), 'trimaran-upgrade-'))
     onTestFinished(() => rmSync(scratch, { recursive: true, force: true }))
-    const oldMain = await extractRelease(commit, scratch)
+    const oldMain = await extractRelease(release, scratch)
     const cluster = new CliCluster({ port: await allocatePorts(), settings })
     onTestFinished(() => cluster.destroy())
     await cluster.launch(oldMain)
-    const mixed = new MixedCluster(cluster, oldMain, format)
+    const mixed = new MixedCluster(cluster, oldMain)
     expect(cluster.nodeIds.map(node => mixed.versionOf(node))).toEqual(['old', 'old', 'old'])
     const client = new ClusterClient({ bootstrapServers: cluster.bootstrapServers })
     onTestFinished(() => client.close())
@@ -124,7 +107,6 @@ test.for(isCiTier ? releases.slice(-1) : releases)(
     await serveUnder('new', 'majority')
     await mixed.restartAs('new', last === 2 ? 2 : 3)
     await expect.poll(() => mixed.formatVersions(), { timeout: 30_000 }).toEqual([2, 2, 2])
-    // A node also starts on what was written in the new format.
     await mixed.restartAs('new', await cluster.controllerId())
     expect(await mixed.formatVersions()).toEqual([2, 2, 2])
     await load.goesOn()

@@ -72,7 +72,7 @@ export class SimLinks implements PeerLinks {
     const end = this.#peer(peer).connection.links.at(-1)
     if (end === undefined) return null
     const incarnationId = `${peer}.${end.peer.incarnation}`
-    return { incarnationId, relaysClients: false, isBelowOwnSecurity: false }
+    return { incarnationId, isBelowOwnSecurity: false }
   }
 
   statuses(): readonly LinkStatus[] {

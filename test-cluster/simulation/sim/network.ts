@@ -88,7 +88,8 @@ export class End {
   isOpen = true
   peer!: End
   out!: Pipe
-  keepalive: Keepalive | null = null
+  /** Set when the link is established, which is before any message arrives. */
+  keepalive!: Keepalive
   narrow: NarrowEnd | null = null
   /** Called on the dialing side when the peer's hello arrives. */
   greeted: ((end: End) => void) | null = null
@@ -363,7 +364,7 @@ export class SimNetwork {
       to.greeted?.(to)
       return
     }
-    if (to.keepalive?.receive(item.frame) === true) return
+    if (to.keepalive.receive(item.frame)) return
     this.world.note(item.frame.length)
     const frame = to.narrow === null ? item.frame : to.narrow.receive(item.frame)
     if (frame === null) return

@@ -136,7 +136,7 @@ export class RestoredCopyGuard {
    */
   onHello({ nodeId, host, port, copyDetection }: Hello): void {
     // A 'settled' peer (one that trusts the addresses in its metadata) dials them anyway, as does
-    // one of a release without this guard. Once this node is connected to such a peer, it may too.
+    // one that stores nothing on disk. Once this node is connected to such a peer, it may too.
     const peerState = copyDetection?.state ?? 'settled'
     const before = this.#state
     if (peerState === 'settled' || before === 'empty') this.#state = peerState

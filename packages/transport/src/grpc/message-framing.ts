@@ -3,7 +3,7 @@
  * the payload.
  */
 import { assert, freeBuffer, isOwned, lendView, markOwned, totalLength } from '@trimaran/common'
-import { invalidFrameError } from '../rpc/frame-assembler.ts'
+import { invalidFrameError } from '../rpc/frame-pieces.ts'
 
 export const prefixBytes = 5
 /** Smaller pieces are cheaper to copy than to write separately. */

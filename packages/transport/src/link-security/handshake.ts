@@ -9,6 +9,7 @@ import type { Socket } from 'node:net'
 import type { TLSSocket } from 'node:tls'
 import type { Image } from '@trimaran/metadata'
 import { securedPreface } from '@trimaran/protocol'
+import { olderReleaseReason } from '../peer-release.ts'
 import type { ClaimedIdentity } from '../rpc/rejections.ts'
 import type { LinkAuthMethod } from './auth-methods.ts'
 import {
@@ -79,6 +80,8 @@ export async function initiateHandshake(
   const { message: choice, frame } = await readMessage(socket, messages.choice)
   initiator.onResponse()
   if (choice.authError !== '') throw new LinkAuthError(printable(choice.authError))
+  if (choice.version < handshakeVersion)
+    throw new LinkAuthError(olderReleaseReason('the peer', `node ${claim.nodeId}`))
   const method = methods.find(({ name }) => name === choice.method)
   if (method === undefined) {
     throw new UnsecuredPeerError(
@@ -96,7 +99,7 @@ export async function initiateHandshake(
   if (problem !== null) throw rejection(problem)
   const connection = secured ?? socket
   const transcript = buildTranscript(offer, frame, secured)
-  const exchange = { connection, method, image, transcript, peerVersion: choice.version }
+  const exchange = { connection, method, image, transcript }
   const { result, scopes, scram } = await sendProofs(exchange)
   if (result.authError !== '') throw new LinkAuthError(printable(result.authError))
   if (scopes.length === 0) throw rejection('it does not know the password or secret')
@@ -126,6 +129,10 @@ export async function acceptHandshake(
     acceptor.onRejected(offer, reason)
     return `the peer rejected node ${offer.nodeId}: ${reason}`
   }
+  if (offer.version < handshakeVersion) {
+    socket.resume().end(noMethodChoice(reject(olderReleaseReason('it', 'its peer'))))
+    return null
+  }
   const method = methods.find(({ name }) => offer.methods.includes(name))
   if (method === undefined) {
     const offered = printable(offer.methods.join("' or '"), 120)
@@ -150,7 +157,6 @@ export async function acceptHandshake(
     method,
     image,
     transcript: buildTranscript(frame, choice, secured),
-    peerVersion: offer.version,
   }
   const { message: proofs } = await readMessage(connection, messages.proofs)
   const problem = initiatorCertificateProblem(method, secured)

@@ -172,23 +172,16 @@ export class LinkAuthenticator {
     socket.on('error', () => {})
     // Outside the try block, because a failure here must not cause a fallback to plaintext.
     if (this.#isLoadingMetadata()) await this.#awaitMetadata(socket)
-    let hasResponded = false
-    const onResponse = (): void => {
-      hasResponded = true
-      dial.onResponse()
-    }
     try {
       if (this.#methods.length === 0) throw new LinkAuthError(this.#unavailableReason)
-      const secured = await initiateHandshake(socket, this.#credentials(), { ...dial, onResponse })
+      const secured = await initiateHandshake(socket, this.#credentials(), dial)
       this.#fallbacks.delete(toNodeId)
       return this.#createGrant(secured, 'initiator')
     } catch (error) {
       socket.destroy()
       if (error instanceof WrongPeerError)
         throw new Error(`${rejectionPrefix}${error.message}`, { cause: error })
-      // Releases without secured links read the preface as an oversized Kafka request, and close
-      // the connection.
-      const isUnsecured = error instanceof UnsecuredPeerError || !hasResponded
+      const isUnsecured = error instanceof UnsecuredPeerError || this.#methods.length === 0
       const mayFallBack =
         this.acceptsPlaintext ||
         (isUnsecured && dial.mayBeController && dialsPlainControllers(this.#config))

@@ -17,10 +17,7 @@ import { createMessageCodec, decodeFrame, encodePieces, type MessageCodec } from
 
 const nonceField = bytes(1)
 
-/**
- * Release 0.3.0 has version 0. Version 1 adds SCRAM and the confirmation of both passwords, and
- * version 2 authenticates `identityError`.
- */
+/** A peer with a lower version is rejected, because its proofs would be weaker. */
 export const handshakeVersion = 2
 
 /** The initiator's first message, after the preface. */
@@ -31,7 +28,6 @@ const offer = {
   clusterId: text(3),
   nodeId: int<NodeId>(4),
   toNodeId: int<NodeId>(5),
-  /** Absent before version 2. */
   version: int(6),
 }
 /** The acceptor's reply: a method, an `authError`, or neither if its links are not secured. */

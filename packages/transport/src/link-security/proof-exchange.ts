@@ -15,8 +15,6 @@ import { noBytes } from './transcript.ts'
 export interface HandshakeContext extends ScramContext {
   readonly connection: Socket
   readonly method: LinkAuthMethod
-  /** The peer's handshake version. The transcript covers it, so it cannot be lowered in transit. */
-  readonly peerVersion: number
 }
 
 /**
@@ -72,22 +70,12 @@ const entryFor = <T extends { readonly listener: string }>(
 ): T | undefined => entries.find(entry => entry.listener === listener)
 
 /**
- * Returns the keys to prove to an acceptor of handshake version 0, which confirms only one key. The
- * inter-broker password then grants both scopes; otherwise such a node could not both vote and
- * replicate.
- */
-function keysForVersion0({ localKeys, scopes }: LinkAuthMethod): readonly SharedKey[] {
-  const key = localKeys.find(each => each.scopes.includes('inter-broker'))
-  return key === undefined ? localKeys : [{ ...key, scopes }]
-}
-
-/**
  * Returns the context for the acceptor's proofs. Those of a rejection must not be valid for an
  * acceptance, or any node's rejection could be relayed without its reason, to pose as the node
  * that was dialed.
  */
 function contextForResult(exchange: HandshakeContext, identityError: string): HandshakeContext {
-  if (identityError === '' || exchange.peerVersion < 2) return exchange
+  if (identityError === '') return exchange
   const acceptor = Buffer.concat([exchange.transcript.rejection, Buffer.from(identityError)])
   return { ...exchange, transcript: { ...exchange.transcript, acceptor } }
 }
@@ -101,7 +89,7 @@ export async function sendProofs(
     await send(connection, encodeFrame(messages.proofs, message))
     return (await readMessage(connection, messages.result)).message
   }
-  const localKeys = exchange.peerVersion === 0 ? keysForVersion0(method) : method.localKeys
+  const { localKeys } = method
   const first = await request({
     proofs: localKeys.map(key => ({ user: key.user, mac: computeMac(key, transcript.initiator) })),
     scram: method.scram.map(({ listener, user }) => ({

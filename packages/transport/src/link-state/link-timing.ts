@@ -20,6 +20,11 @@ export const redialBackoff = {
   maxMs: 200,
   /** The peer belongs to another cluster, has another id, or is connected to another process. */
   rejectedMs: 500,
+  /**
+   * The peer's release is too old. It accepts each link before this node can see that, and reports
+   * the rejection only if it has had no link for several seconds.
+   */
+  olderReleaseMs: 15_000,
   /** The peer is a cluster member to which nothing was sent for `idleAfterMs`. */
   idleMs: 1_000,
   idleAfterMs: 10_000,

@@ -4,8 +4,7 @@ import type { Keepalive } from './keepalive.ts'
 import { peerDownTimeoutMs, redialBackoff } from './link-timing.ts'
 
 interface MonitoredLink {
-  /** Null if the peer runs release 0.5.0 or earlier. */
-  readonly keepalive: Keepalive | null
+  readonly keepalive: Keepalive
 }
 
 interface ConnectionPorts<L> {
@@ -51,7 +50,7 @@ export class PeerConnection<L extends MonitoredLink> {
 
   /** Without a link, this is the last measurement. */
   get roundTripMs(): number | null {
-    return this.#links[0]?.keepalive?.roundTripMs ?? this.#lastRoundTripMs
+    return this.#links[0]?.keepalive.roundTripMs ?? this.#lastRoundTripMs
   }
 
   get isRedialScheduled(): boolean {
@@ -63,7 +62,7 @@ export class PeerConnection<L extends MonitoredLink> {
     const reconnectionCount = Math.max(this.#connectionCount - 1, 0)
     const common = { nodeId: this.#nodeId, roundTripMs: this.roundTripMs, reconnectionCount }
     const [link] = this.#links
-    if (link?.keepalive?.isUnresponsive === true)
+    if (link?.keepalive.isUnresponsive === true)
       return { ...common, state: 'unresponsive', outageMs: link.keepalive.silentMs }
     if (link !== undefined) return { ...common, state: 'connected', outageMs: 0 }
     if (this.#outageSinceMs === null) return null
@@ -129,16 +128,16 @@ export class PeerConnection<L extends MonitoredLink> {
   add(link: L, replaces: (other: L) => boolean): void {
     const isFirst = this.#links.length === 0
     // A peer that dials while the old link is silent has already given up on that link.
-    const replaced = this.#links.filter(each => replaces(each) || each.keepalive?.isUnresponsive)
+    const replaced = this.#links.filter(each => replaces(each) || each.keepalive.isUnresponsive)
     this.#links.push(link)
     this.dismissLoss()
     this.#cancelRedial()
     this.#backoffMs = redialBackoff.minMs
     this.#outageSinceMs = null
     // Simultaneous dials create a second link within the first round trips of the first.
-    const isRedial = this.#links[0]?.keepalive?.hasCompletedInterval === true
+    const isRedial = this.#links[0]?.keepalive.hasCompletedInterval === true
     if (isFirst || isRedial) this.#connectionCount++
-    link.keepalive?.start()
+    link.keepalive.start()
     for (const each of replaced) this.#ports.close(each)
     if (isRedial) this.#closeSilentLinks()
   }
@@ -149,15 +148,15 @@ export class PeerConnection<L extends MonitoredLink> {
     if (index < 0) return
     const { clock } = this.#ports
     const { keepalive } = link
-    keepalive?.stop()
+    keepalive.stop()
     this.#lastRoundTripMs = this.roundTripMs
     this.#links.splice(index, 1)
     if (this.#links.length === 0) {
       const nowMs = clock.monotonicMs()
       const downAtMs = nowMs + peerDownTimeoutMs(this.roundTripMs)
-      this.#outageSinceMs = nowMs - (keepalive?.silentMs ?? 0)
+      this.#outageSinceMs = nowMs - keepalive.silentMs
       this.#loss = {
-        wasSilent: keepalive?.isOverdue === true,
+        wasSilent: keepalive.isOverdue,
         cancelTimer: clock.wakeAt(downAtMs, () => this.#reportLoss(false)),
       }
       this.dial()
@@ -169,7 +168,7 @@ export class PeerConnection<L extends MonitoredLink> {
     this.dismissLoss()
     this.#cancelRedial()
     this.#cancelComparison()
-    for (const { keepalive } of this.#links) keepalive?.stop()
+    for (const { keepalive } of this.#links) keepalive.stop()
   }
 
   /**
@@ -178,12 +177,12 @@ export class PeerConnection<L extends MonitoredLink> {
    */
   #closeSilentLinks(): void {
     const { clock, close } = this.#ports
-    const probes = this.#links.map(link => ({ link, hasResponse: link.keepalive?.probe() }))
+    const probes = this.#links.map(link => ({ link, hasResponse: link.keepalive.probe() }))
     const atMs = clock.monotonicMs() + 2 * peerDownTimeoutMs(this.roundTripMs)
     this.#cancelComparison()
     this.#cancelComparison = clock.wakeAt(atMs, () => {
       const open = probes.filter(({ link }) => this.#links.includes(link))
-      const silent = open.filter(({ hasResponse }) => hasResponse?.() === false)
+      const silent = open.filter(({ hasResponse }) => !hasResponse())
       if (silent.length < open.length) for (const { link } of silent.toReversed()) close(link)
     })
   }
@@ -191,7 +190,7 @@ export class PeerConnection<L extends MonitoredLink> {
   /** Switches to the remaining link. The frames in flight on the broken one are lost. */
   #takeOver(link: L): void {
     // An outage silences both links, and must not look like contact with the peer.
-    if (link.keepalive?.isUnresponsive === true) return this.#ports.close(link)
+    if (link.keepalive.isUnresponsive) return this.#ports.close(link)
     this.#ports.receiver()?.reachable(this.#nodeId)
   }
 

@@ -33,7 +33,7 @@ const request = {
   isObserver: bool(6),
   /**
    * Set if the schema registry is acting for itself. It may use this topic regardless of the ACLs,
-   * and no other. Release 0.3 ignores the field and applies the ACLs and `ceiling`.
+   * and no other.
    */
   registryTopic: nullable(text(7)),
 }
@@ -61,19 +61,6 @@ export const closedResponse = (closeReason: string): ClientResponse => ({
   closeReason,
 })
 
-/**
- * Sends a console request to another node, unless that node runs an earlier release. Such a node
- * would drop the call, and the sender would wait for its timeout.
- */
-export const relayTo = async (
-  to: NodeId,
-  links: PeerLinks,
-  send: () => Promise<ClientResponse>,
-): Promise<ClientResponse> =>
-  links.qualityOf?.(to)?.relaysClients === false
-    ? closedResponse(`node ${to} runs an earlier release, which has no console`)
-    : send()
-
 interface RelayTarget {
   readonly links: PeerLinks
   /** Handles the relayed request. */
@@ -81,24 +68,11 @@ interface RelayTarget {
 }
 
 /**
- * An empty frame makes a node of 0.5.0 or earlier detach its shared empty buffer, after which its
- * Fetch responses fail. Receivers ignore the frame of a rejection, so it gets one byte.
- */
-export async function serveRelayed(
-  from: NodeId,
-  relayed: ClientRequest,
-  node: RelayTarget,
-): Promise<ClientResponse> {
-  const result = await respondToRelayed(from, relayed, node)
-  return result.closeReason === '' ? result : { ...result, frame: new Uint8Array(1) }
-}
-
-/**
  * A node that secures its links accepts a relayed principal only from an authenticated peer. Such a
  * node can still have plaintext links: with `node.link.security=accept`, and to controllers without
  * credentials. If no link is secured, any peer can already vote and change the ACLs.
  */
-async function respondToRelayed(
+export async function serveRelayed(
   from: NodeId,
   relayed: ClientRequest,
   node: RelayTarget,
@@ -112,8 +86,8 @@ async function respondToRelayed(
     (await node.answerClient?.(relayed)) ??
     closedResponse('this node does not serve console requests')
   const { length } = relayedResponse.frame
-  // The console, including that of earlier releases, parses "the answer has N bytes" to report a
-  // batch that is too large to relay, so that phrase must not change.
+  // The peer's console parses "the answer has N bytes" to report a batch that is too large to
+  // relay, so that phrase must not change.
   if (length > responseBytesMax)
     return closedResponse(
       `the answer has ${length} bytes, and a console gets ${responseBytesMax} from another node`,

@@ -75,8 +75,8 @@ export interface PeerRequests extends ControllerRequests, BrokerRequests {
 export type PeerRequestKind = keyof PeerRequests
 
 /**
- * The first message on a stream, in both directions. A peer with the wrong cluster id or node id is
- * rejected.
+ * The first message on a stream, in both directions. A peer with the wrong cluster id or node id, or
+ * with a release that is too old, is rejected.
  */
 const hello = {
   clusterId: text(1),
@@ -88,28 +88,25 @@ const hello = {
   port: int(5),
   /** The node that the sender dialed; -1 if it knows only an address. */
   toNodeId: int<NodeId>(6),
-  /**
-   * The sender can multiplex the link into lanes, using `part` and `receipt` messages (see
-   * lane-framing.ts). Unless both nodes can, large envelopes are sent as `chunk` messages.
-   */
+  /** Always true, like the other `supports…` flags. Release 0.7.0 reads them. */
   supportsMultiplexing: bool(7),
   /** A digest of the sender's authorizer settings; empty without an authorizer. */
   authorizerDigest: text(8),
-  /** The sender supports `clientRequest`, the relayed Kafka requests of a console. */
   supportsRelayedRequests: bool(9),
   /**
    * Lets the receiver detect a node that runs on a restored copy of another node's data. Null from
-   * earlier releases, and from nodes that store nothing on disk.
+   * nodes that store nothing on disk.
    */
   copyDetection: nullable(nested(10, copyDetectionInfo)),
-  /** The sender responds to `ping` messages (see link-state/keepalive.ts). */
   supportsKeepalive: bool(12),
-  /** The accepting node's number for this link, or 0 if it supports no stripes (see striping/). */
+  /** The accepting node's number for this link, to which its stripes refer (see striping/). */
   linkNumber: int(13),
   /** If not 0, this stream is that stripe of link `linkNumber`, and no link of its own. */
   stripeNumber: int(14),
-  /** The time since the sender opened its links. 0 from release 0.7.0 and earlier. */
+  /** The time since the sender opened its links. 0 from release 0.7.0. */
   uptimeMs: int(15),
+  /** The sender's release, such as `0.8.0`. Empty up to 0.7.0 (see peer-release.ts). */
+  release: text(16),
   /** The settings that the sender applies while it is the active controller. */
   controllerSettings: list(20, { key: text(1), value: text(2) }),
 }
@@ -120,16 +117,6 @@ export type Hello = MessageOf<typeof hello>
  */
 const failure = { id: int(1), code: text(2), message: text(3) }
 export type Failure = MessageOf<typeof failure>
-
-/**
- * A piece of an envelope that is too large for one message. The chunks of an envelope are
- * contiguous on the stream.
- */
-const chunk = {
-  sizeBytes: int(1),
-  piece: bytes(2),
-}
-export type Chunk = MessageOf<typeof chunk>
 
 /**
  * A piece of an envelope that may be interleaved with other lanes' messages. The receiver
@@ -162,7 +149,6 @@ export type Envelope =
       readonly history?: HistoryName | undefined
     }
   | { readonly kind: 'failure'; readonly failure: Failure }
-  | { readonly kind: 'chunk'; readonly chunk: Chunk }
 
 /** The broker responds when it has applied the metadata up to the offset. */
 const awaitMetadata = { number: 21, request: { metadataOffset: int(1) }, response: {} }
@@ -188,13 +174,12 @@ export const isBrokerCall = (call: PeerRequestKind): call is keyof BrokerRequest
  * out.
  */
 export const calls = { ...controllerCalls, ...brokerCalls, clientRequest }
-export const envelopeMessages = { hello, failure, chunk }
+export const envelopeMessages = { hello, failure }
 
 const helloCodec = createMessageCodec<Hello>('hello', hello)
 const failureCodec = createMessageCodec<Failure>('failure', failure)
 const partCodec = createMessageCodec<Part>('part', part)
 const receiptCodec = createMessageCodec<Receipt>('receipt', receipt)
-const chunkCodec = createMessageCodec<Chunk>('chunk', chunk)
 
 interface CallCodecs {
   readonly call: PeerRequestKind
@@ -212,13 +197,13 @@ for (const [call, { number, request, response }] of Object.entries(calls)) {
   })
 }
 
+/** Number 6 is reserved. */
 const numbers = {
   hello: 1,
   quorum: 2,
   request: 3,
   response: 4,
   failure: 5,
-  chunk: 6,
   part: 7,
   receipt: 8,
   ping: 9,
@@ -227,11 +212,7 @@ const numbers = {
   striped: 12,
 } as const
 
-/**
- * The first byte identifies a frame's type, so a link can recognize a chunk without decoding other
- * frames.
- */
-export const isChunkFrame = (frame: Uint8Array): boolean => frame[0] === delimitedTag(numbers.chunk)
+/** The first byte identifies a frame's type, so a link can classify it without decoding it. */
 export const isQuorumFrame = (frame: Uint8Array): boolean =>
   frame[0] === delimitedTag(numbers.quorum)
 
@@ -243,8 +224,6 @@ export function encodeEnvelope(envelope: Envelope): readonly Uint8Array[] {
         return writeMessage(writer, numbers.hello, helloCodec, envelope.hello)
       case 'failure':
         return writeMessage(writer, numbers.failure, failureCodec, envelope.failure)
-      case 'chunk':
-        return writeMessage(writer, numbers.chunk, chunkCodec, envelope.chunk)
       case 'quorum':
         writer.uint32(delimitedTag(numbers.quorum)).fork()
         encodeQuorumMessage(writer, envelope.message)
@@ -265,19 +244,6 @@ export function encodeEnvelope(envelope: Envelope): readonly Uint8Array[] {
       default:
         envelope satisfies never
     }
-  })
-}
-
-export function encodeChunk(
-  sizeBytes: number,
-  pieces: readonly Uint8Array[],
-): readonly Uint8Array[] {
-  return encodePieces(writer => {
-    writer.uint32(delimitedTag(numbers.chunk)).fork()
-    writeInt(writer.uint32(varintTag(chunk.sizeBytes.number)), sizeBytes)
-    writer.uint32(delimitedTag(chunk.piece.number)).uint32(totalLength(pieces))
-    for (const piece of pieces) writer.consume(piece)
-    writer.ldelim()
   })
 }
 
@@ -351,8 +317,6 @@ export function decodeEnvelope(frame: Uint8Array): Envelope {
         return decodeCall(reader, end, 'response')
       case numbers.failure:
         return { kind: 'failure', failure: failureCodec.decode(reader, end) }
-      case numbers.chunk:
-        return { kind: 'chunk', chunk: chunkCodec.decode(reader, end) }
       default:
         throw new RangeError(`unknown envelope field ${number}`)
     }

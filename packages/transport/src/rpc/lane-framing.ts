@@ -7,7 +7,7 @@ import {
   isPart,
   isReceipt,
 } from './envelope.ts'
-import { FrameAssembler, frameBytesMax, invalidFrameError, PieceJoiner } from './frame-assembler.ts'
+import { frameBytesMax, invalidFrameError, PieceJoiner } from './frame-pieces.ts'
 import { type Direction, type Lane, lanes, type Transfer } from './peer-links.ts'
 import { defaultLinkLimits, type LinkLimits, SendWindow } from './send-window.ts'
 
@@ -26,21 +26,7 @@ export const waitingBytesMax = 128 * 1024 * 1024
 const bytesMaxOf = (lane: Lane): number =>
   lane === 'records' ? recordsFrameBytesMax : frameBytesMax
 
-/** Converts frames to the messages of one link, and back. */
-export interface Framing {
-  /** Returns null, or why the frame is dropped. */
-  send(frame: readonly Uint8Array[], lane: Lane): string | null
-  /** Returns the frame that `message` completes, or null. Throws RPC_INVALID. */
-  receive(message: Uint8Array): Uint8Array | null
-  /**
-   * Returns the progress of the lane's large frames. `movedMs` is the time of the last progress.
-   */
-  transfer(lane: Lane, direction: Direction): Transfer | null
-  /** Bytes of frames that are not written yet. */
-  readonly queuedBytes: number
-}
-
-export interface FramingPorts {
+interface FramingPorts {
   readonly clock: Pick<Clock, 'monotonicMs'>
   readonly write: (message: readonly Uint8Array[]) => void
   /** Called when the transfer of a large Raft message has made progress. */
@@ -52,7 +38,7 @@ export interface FramingPorts {
  * write to a different one.
  */
 export function latestTransfer(
-  framings: readonly Framing[],
+  framings: readonly LaneFraming[],
   lane: Lane,
   direction: Direction,
 ): Transfer | null {
@@ -128,7 +114,7 @@ class LaneState {
  * here. A vote therefore never waits behind a record batch, and both ends can see that a transfer
  * is progressing. A frame that fits in the window is written unsplit.
  */
-export class LaneFraming implements Framing {
+export class LaneFraming {
   readonly #ports: FramingPorts
   readonly #lanes = lanes.map((name, number) => new LaneState(name, number))
   readonly #smallBytesMax: number
@@ -140,7 +126,6 @@ export class LaneFraming implements Framing {
   readonly #pendingReceipts: (LaneState | null)[] = []
   /** The round-robin queue of lanes with frames to write. */
   readonly #readyLanes: LaneState[] = []
-  readonly #chunks = new FrameAssembler()
   /** Identifies the link that carries the records, if two nodes have two. */
   #recordsSentMs = -Infinity
 
@@ -150,10 +135,12 @@ export class LaneFraming implements Framing {
     this.#window = new SendWindow(limits)
   }
 
+  /** Bytes of frames that are not written yet. */
   get queuedBytes(): number {
     return this.#lanes.reduce((sum, lane) => sum + lane.queuedBytes, 0)
   }
 
+  /** Returns null, or why the frame is dropped. */
   send(frame: readonly Uint8Array[], name: Lane): string | null {
     const lane = this.#lane(name)
     const sizeBytes = totalLength(frame)
@@ -176,9 +163,10 @@ export class LaneFraming implements Framing {
     return null
   }
 
+  /** Returns the frame that `message` completes, or null. Throws RPC_INVALID. */
   receive(message: Uint8Array): Uint8Array | null {
     if (isPart(message)) return this.#receivePart(message)
-    if (!isReceipt(message)) return this.#chunks.add(message)
+    if (!isReceipt(message)) return message
     const lane = this.#pendingReceipts.shift()
     if (lane === undefined) throw invalidFrameError('received an acknowledgement for no sent part')
     const nowMs = this.#ports.clock.monotonicMs()
@@ -192,6 +180,7 @@ export class LaneFraming implements Framing {
     return null
   }
 
+  /** Returns the progress of the lane's large frames. */
   transfer(name: Lane, direction: Direction): Transfer | null {
     const lane = this.#lane(name)
     const isIncoming = direction === 'incoming'

@@ -10,8 +10,7 @@ export interface PeerAddress extends HostPort {
  * A lane is a class of traffic on a link (the connection between two nodes). Frames within a lane
  * are ordered. Lanes share a link round-robin, so a large frame delays only its own lane. The lanes
  * carry quorum messages, controller calls, broker calls, replica fetch responses, and console
- * requests. Releases without the `clients` lane never use it, because they neither send nor receive
- * console requests.
+ * requests.
  */
 export const lanes = ['quorum', 'controller', 'broker', 'records', 'clients'] as const
 export type Lane = (typeof lanes)[number]
@@ -29,10 +28,8 @@ export interface Transfer {
   readonly windowBytes?: number
 }
 
-/** The capabilities and security of the link to a peer. */
+/** The security of the link to a peer, and what its Hello says about it. */
 export interface LinkQuality {
-  /** The peer accepts Kafka requests that this node's console or schema registry relays to it. */
-  readonly relaysClients: boolean
   /** The link is plaintext although this node secures its links, so the peer is unauthenticated. */
   readonly isBelowOwnSecurity: boolean
   /** The settings that the peer applies while it is the active controller. */
@@ -59,7 +56,7 @@ export interface LinkStatus {
   readonly state: 'connected' | 'unresponsive' | 'disconnected'
   /** How long the peer has been out of contact. 0 while it is connected. */
   readonly outageMs: number
-  /** Null until it is measured, and for peers of release 0.5.0 or earlier. */
+  /** Null until it is measured. */
   readonly roundTripMs: number | null
   /** How often the link was established again, to the same process or a new one. */
   readonly reconnectionCount: number

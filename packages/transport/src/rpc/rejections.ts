@@ -10,7 +10,7 @@ export const anyNodeId = -1
 
 /**
  * Starts the gRPC status text of an explicit rejection, so that the dialing node can distinguish it
- * from a dead peer. Peers of all releases match it, so it must not change.
+ * from a dead peer. Peers match it, so it must not change.
  */
 export const rejectionPrefix = 'refused: '
 /**
@@ -19,12 +19,14 @@ export const rejectionPrefix = 'refused: '
  */
 export const unauthenticatedPrefix = `${rejectionPrefix}not authenticated: `
 /**
- * Starts the reason for rejecting another cluster's node. Peers of all releases match it, so it
- * must not change. No other rejection may contain it.
+ * Starts the reason for rejecting another cluster's node. Peers match it, so it must not change. No
+ * other rejection may contain it.
  */
 export const otherClusterText = 'cluster id '
 /** Occurs in the reason for rejecting a restored copy. Peers match it, so it must not change. */
 export const restoredCopyText = 'runs on a copy of the data'
+/** Occurs in the reason for rejecting an outdated node. Peers match it, so it must not change. */
+export const olderReleaseText = 'runs a release before'
 
 /** The authentication handshake precedes the Hello, and carries no incarnation id. */
 type Incarnation = Partial<Pick<Hello, 'incarnationId'>>

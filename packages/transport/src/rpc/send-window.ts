@@ -1,4 +1,4 @@
-import { pieceBytesMax } from './frame-assembler.ts'
+import { pieceBytesMax } from './frame-pieces.ts'
 
 /**
  * The flow control limits of a link. Large frames are sent in parts, and the peer acknowledges each

@@ -34,7 +34,7 @@ export class StripeConnector {
   dial(toNodeId: NodeId, address: HostPort | null, link: Link): void {
     const { clock, dialer, logEvent } = this.#ports
     const atMs = clock.monotonicMs()
-    if (!link.isDialed || link.number === 0 || address === null) return
+    if (!link.isDialed || address === null) return
     if (atMs < (this.#attempts.get(link)?.atMs ?? -Infinity) + retryIntervalMs) return
     this.stop(link)
     const onHello = (stream: LinkStream, hello: Hello): string | null => {

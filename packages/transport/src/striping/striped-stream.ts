@@ -1,7 +1,7 @@
 import { freeBuffer, markOwned, totalLength } from '@trimaran/common'
 import type { LinkStream } from '../link-stream.ts'
 import { encodeSignal, isSignal } from '../rpc/envelope.ts'
-import { sliceFrame } from '../rpc/frame-assembler.ts'
+import { sliceFrame } from '../rpc/frame-pieces.ts'
 
 /**
  * With Linux's default send buffer, five connections carry the largest send window. This is

@@ -1,24 +1,15 @@
 import { ClusterError, freeBuffer, lendView, markOwned, totalLength } from '@trimaran/common'
-import { decodeEnvelope, encodeChunk, isChunkFrame } from './envelope.ts'
 
 /**
- * Maximum frame bytes per gRPC message. With the chunk header, this stays well below a peer's 2 MiB
+ * Maximum frame bytes per gRPC message. With the part header, this stays well below a peer's 2 MiB
  * limit.
  */
 export const pieceBytesMax = 1024 * 1024
 /**
  * The maximum frame size: a client request at the default socket.request.max.bytes (100 MiB), plus
- * headers. Only replica fetch responses may be larger, if both nodes support that (see
- * lane-framing.ts).
+ * headers. Only replica fetch responses may be larger (see lane-framing.ts).
  */
 export const frameBytesMax = 112 * 1024 * 1024
-
-/** Splits a frame into messages: the frame itself, or its chunks. Nothing is copied. */
-export function splitFrame(frame: readonly Uint8Array[]): readonly (readonly Uint8Array[])[] {
-  const sizeBytes = totalLength(frame)
-  if (sizeBytes <= pieceBytesMax) return [frame]
-  return sliceFrame(frame, pieceBytesMax).map(slice => encodeChunk(sizeBytes, slice))
-}
 
 /** Cuts a frame into slices of `sliceBytes`, and a shorter last one. Nothing is copied. */
 export function sliceFrame(frame: readonly Uint8Array[], sliceBytes: number): Uint8Array[][] {
@@ -88,27 +79,6 @@ export class PieceJoiner {
     this.#frame = null
     this.#sizeBytes = 0
     return markOwned(frame)
-  }
-}
-
-/** Reassembles the chunks of one stream. */
-export class FrameAssembler {
-  readonly #joiner = new PieceJoiner(frameBytesMax)
-
-  get isUnfinished(): boolean {
-    return this.#joiner.isUnfinished
-  }
-
-  /** Returns the frame that `message` completes, or null. Throws RPC_INVALID. */
-  add(message: Uint8Array): Uint8Array | null {
-    if (!isChunkFrame(message)) {
-      if (this.isUnfinished)
-        throw invalidFrameError('received a frame between the chunks of another')
-      return message
-    }
-    const envelope = decodeEnvelope(message)
-    if (envelope.kind !== 'chunk') throw invalidFrameError('not a chunk')
-    return this.#joiner.add(envelope.chunk.sizeBytes, envelope.chunk.piece)
   }
 }
 
