@@ -66,10 +66,13 @@ export const partitionsWhere = (snapshot: HealthSnapshot, test: PartitionTest): 
 export const isGainingReplicas = ({ addingReplicas = [] }: PartitionSnapshot): boolean =>
   addingReplicas.length > 0
 
-/** Nodes of all releases put this prefix before the reason when they reject a peer's connection. */
+/** Nodes put this prefix before the reason when they reject a peer's connection. */
 const rejectionPattern = /(?:^|; )refused: (.+)/s
 
 export const isRejection = (error: string): boolean => rejectionPattern.test(error)
+
+/** True if one of the nodes is too old for the other. The text is the transport's, and is frozen. */
+export const isOlderRelease = (error: string): boolean => error.includes('runs a release before')
 
 /** True if a dial reached the wrong node, which says nothing about the intended one. */
 export const isWrongAddress = (error: string): boolean =>
@@ -139,8 +142,8 @@ export function* stateFromSnapshotInSteps(
     .map(({ id }) => id)
   const outOfSyncReplicas = ({ replicas, isr }: PartitionSnapshot): NodeId[] =>
     replicas.filter(id => !isr.includes(id))
-  // The new replicas of a reassignment are expected to be out of sync. Earlier releases do not
-  // report them, so only the journal shows their reassignments.
+  // The new replicas of a reassignment are expected to be out of sync. Not every snapshot
+  // lists them, but the journal shows the reassignments too.
   const reassigning = history.conditions.partitionsIn(activeConditions(history, 'reassigning'))
   const reassigningByTopic = new Map(
     reassigning.map(({ name, partitions = [] }) => [name, partitions]),

@@ -15,6 +15,7 @@ import type { HistoryEvent } from './history/event-history.ts'
 import {
   findLinkRejection,
   activeConditions,
+  isOlderRelease,
   isRejection,
   isWrongAddress,
   type ClusterState,
@@ -113,7 +114,8 @@ export class Remedies {
    * only the preparatory steps.
    */
   forDownNode(node: NodeId): Remedy[] {
-    if (findLinkRejection(this.#cluster, node) !== null) return [this.#forRejectedLinks(node)]
+    const rejection = findLinkRejection(this.#cluster, node)
+    if (rejection !== null) return [this.#forRejectedLinks(node, rejection.reason)]
     const linkRemedies = this.forBrokenLinks(findBrokenLinksOf(this.#cluster, node))
     const { history, snapshot } = this.#cluster
     const nodeOutage = history.find(
@@ -177,10 +179,11 @@ export class Remedies {
     ]
   }
 
-  #forRejectedLinks(node: NodeId): Remedy {
-    const text =
-      `Compare the configuration of node ${node} with that of the other nodes: ` +
-      `${linkSettingsText}. Correct it, then restart the node.`
+  #forRejectedLinks(node: NodeId, reason: string): Remedy {
+    const text = isOlderRelease(reason)
+      ? `Restart node ${node} with the release that the other nodes run, or stop all nodes and upgrade them together.`
+      : `Compare the configuration of node ${node} with that of the other nodes: ` +
+        `${linkSettingsText}. Correct it, then restart the node.`
     return { text, command: this.#nodeCommand('logs', node) }
   }
 

@@ -59,9 +59,11 @@ test.skipIf(!hasRelease(release))(
     const before = await leaderships()
     const stop = await upgrade(cluster, 1)
     await produce(oldMain, 'rejected')
-    const why = async (main: string) =>
-      (await run(process.execPath, [main, ...argsOf('why')])).stdout.replaceAll(/\s+/g, ' ')
-    await expect.poll(() => why(cliMain), eventually).toMatch(advice)
+    const why = async () =>
+      (await run(process.execPath, [cliMain, ...argsOf('why')])).stdout.replaceAll(/\s+/g, ' ')
+    await expect
+      .poll(why, eventually)
+      .toMatch(new RegExp(`${advice.source}.* Restart node 1 with the release that the other`))
     const reporters = cluster.complaints(40).filter(line => advice.test(line))
     expect(reporters.join()).toMatch(/"reason":"node [23] runs/)
     expect(reporters.join()).toMatch(/"reason":"refused: node [23] runs/)
