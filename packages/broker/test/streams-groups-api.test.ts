@@ -195,7 +195,7 @@ test.for([
     'until these nodes are started or removed: 2',
     COORDINATOR_LOAD_IN_PROGRESS,
   ],
-  ['an older controller', NONE, null, COORDINATOR_LOAD_IN_PROGRESS],
+  ['a lagging broker', NONE, null, COORDINATOR_LOAD_IN_PROGRESS],
 ])(
   '%s prevents the first streams group, and the journal says so',
   async ([, errorCode, errorMessage, expected]) => {

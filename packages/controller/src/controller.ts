@@ -439,8 +439,6 @@ export class Controller {
     if (before?.epoch === brokerEpoch) {
       const isFirst = !term.sessions.hasContacted(brokerId, brokerEpoch)
       this.#renewSession(term, brokerId, brokerEpoch, metadataOffset)
-      // The changes below would otherwise take this broker for one of an earlier release.
-      term.sessions.reportHandoverSupport(brokerId, Array.isArray(request.handoverReports))
       const records = updateLogDirState(this.#cluster(term), before, request.logDirState)
       if (records.length > 0) this.#write(term, { kind: 'logDirState', request }, { records })
       applyDefaults(this.#maintenance(term), before, request.settings)

@@ -108,7 +108,7 @@ test('lagging preferred leaders do not starve the rebalance of other partitions'
   await cluster.request('alterPartitionReassignments', {
     partitions: indexes.map(partition => ({ topic: 'orders', partition, replicas: [1, 2] })),
   })
-  await cluster.beat(2, { handoverReports: [] })
+  await cluster.beat(2)
   for (let round = 0; round < 2; round++) {
     cluster.clock.advance(2_000)
     await new Promise(resolve => setImmediate(resolve))

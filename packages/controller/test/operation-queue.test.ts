@@ -96,7 +96,7 @@ test.each([
     partitions: partitions.map(each => ({ ...each, incompleteFollowers: [] })),
   })
   const cluster = await slicedCluster({ prepareHandover })
-  await cluster.beat(1, { handoverReports: [] })
+  await cluster.beat(1)
   void cluster.request('unregisterBroker', { brokerId: 1 })
   run(cluster)
   void cluster.topic('other', [[2]])

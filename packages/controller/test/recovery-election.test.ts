@@ -80,11 +80,6 @@ test.each([
     '1/1',
   ],
   [
-    'needs an operator if that one runs 0.3.0 and lost records',
-    { startOffset: 90, previousEndOffset: 120, hasLostSyncedRecords: null },
-    '-1/1 last 1',
-  ],
-  [
     'needs an operator if that one may be a backup',
     { startOffset: 90, previousEndOffset: 120, hasLostSyncedRecords: true },
     '-1/1 last 1',

@@ -39,7 +39,7 @@ export const displayName = (name: string, lengthMax = nameLengthMax): string =>
 /** The longest DNS name, with a port. */
 const addressLengthMax = 260
 
-/** Returns `node 5 at host5:9093`. Earlier releases do not report the address. */
+/** Returns `node 5 at host5:9093`. */
 export const formatPeer = (node: NodeId, address = ''): string =>
   `node ${node}${address && ` at ${displayName(address, addressLengthMax)}`}`
 

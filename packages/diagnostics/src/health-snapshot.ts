@@ -68,7 +68,6 @@ export interface NodeSnapshot {
   /** The peers that this node has failed to connect to for several seconds, and the last error. */
   readonly unreachable?: readonly {
     readonly nodeId: NodeId | null
-    /** Empty or absent if a node of an earlier release did not report it. */
     readonly address?: string
     readonly reason: string
   }[]

@@ -41,7 +41,7 @@ export interface ReportedReplica {
   readonly tieredEndOffset?: Offset
   /** The minimum number of offsets that the replica has lost to corruption or missing files. */
   readonly missingCount?: number
-  /** The controller's response to this node's last report. Kafka and older nodes have none. */
+  /** The controller's response to this node's last report. Kafka has none. */
   readonly electionBlocker?: ElectionBlocker
 }
 
@@ -300,7 +300,7 @@ function describeBlocker(
 
 /**
  * Infers the reason from the partition's metadata. This is the fallback if the controller's own
- * reason is unavailable: with Kafka, with older releases, or while every replica is down.
+ * reason is unavailable: with Kafka, or while every replica is down.
  */
 function describeMetadata(partition: LeaderlessPartition): Diagnosis {
   const { replicas, isr, elr = [], liveBrokers } = partition

@@ -100,7 +100,7 @@ export class TopicChanges {
       else if (resource === 'group') draft.group = name
       else if (resource === 'broker') draft.addNodes([], [Number(name)])
     }
-    // These come last, so that the other events have the same ids as on nodes of earlier releases.
+    // These come last, so that the other events keep the ids that journals have stored.
     for (const [name, facts] of this.#mirrorChanges) {
       const allFacts = () => ({ ...drafts.clientFacts, ...facts })
       drafts.getOrCreate('mirror.changed', {}, JSON.stringify(facts), allFacts).addPartition(name)

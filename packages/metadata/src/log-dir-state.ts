@@ -42,7 +42,7 @@ export function includesPartition(
   return index.get(topicId)?.has(partition) === true
 }
 
-/** False while a registered broker, or the controller that registered it, runs an old release. */
+/** False until every broker that a release without this feature registered has restarted. */
 export const supportsMultipleLogDirs = ({ brokers }: Image): boolean =>
   [...brokers.values()].every(broker => broker.logDirState !== undefined)
 

@@ -13,8 +13,8 @@ import { fetchWaitMaxMs } from './limits.ts'
  */
 const probeAfterMs = 1.5 * fetchWaitMaxMs
 /**
- * The lowest value of `silence.detection.min.timeout.ms`, and the fixed value of release 0.5.0. It
- * gives a probe another `probeAfterMs` to get a response.
+ * The lowest value of `silence.detection.min.timeout.ms`. It gives a probe another
+ * `probeAfterMs` to get a response.
  */
 export const suspicionTimeoutMinMs = 2 * probeAfterMs
 /**

@@ -38,7 +38,7 @@ export type Message = MessageBody & {
    * belonged to that history.
    */
   readonly isReceiverKnownVoter: boolean
-  /** Set by a voter when it announces itself. Earlier releases omit it. */
+  /** Set by a voter when it announces itself. */
   readonly committed?: CommittedPosition | null
 }
 

@@ -4,8 +4,8 @@ import type { Message } from './messages.ts'
 import type { SnapshotDownload } from './roles.ts'
 
 /**
- * Peer fetches have negative ids. Release 0.5.0 and earlier echo the id in their `notLeader`
- * response, which makes it recognizable too: the leader that it names must not end a pre-vote.
+ * Peer fetches have negative ids. A peer echoes the id in its `notLeader` response, which makes
+ * that recognizable too: the leader that it names must not end a pre-vote.
  */
 export const isPeerFetchId = (fetchId: number): boolean => fetchId < 0
 

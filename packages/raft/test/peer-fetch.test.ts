@@ -148,7 +148,7 @@ test.each(['entries', 'notLeader'])(
   },
 )
 
-test('a peer of an earlier release is polled at the normal rate, and causes no election', () => {
+test('a peer that serves no peer fetches is polled at the normal rate, and causes no election', () => {
   const lab = start()
   let requestCount = 0
   lab.passes = parcel => {

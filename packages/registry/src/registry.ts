@@ -16,7 +16,6 @@ import {
   isProgrammingError,
   unexpectedErrorFields,
 } from '@trimaran/common'
-import { privateApis } from '@trimaran/protocol'
 import { systemClock } from '@trimaran/runtime/clock'
 import { systemRandom } from '@trimaran/runtime/random'
 import { dispatch } from './api/dispatch.ts'
@@ -24,12 +23,7 @@ import { deleteEverything } from './core/deletes.ts'
 import { RegistryError } from './core/errors.ts'
 import { stateMemoryBytes } from './core/memory.ts'
 import { errorResponse, type RegistryRequest, type RegistryResponse } from './exchange.ts'
-import {
-  brokerTimeoutMs,
-  type StorePorts,
-  TransientError,
-  UnsupportedApiError,
-} from './store/ports.ts'
+import { brokerTimeoutMs, type StorePorts, TransientError } from './store/ports.ts'
 import { SchemaStore } from './store/schema-store.ts'
 
 interface RegistryOptions {
@@ -55,10 +49,6 @@ const createRequestPort =
     if (client.isClosed)
       throw new RegistryError('storeFailed', 'The schema registry is shutting down.')
     try {
-      if (api.key === privateApis.fetchSchemaBackup.key) {
-        if ((await client.anyBroker()).versionOf(api) === null)
-          throw new UnsupportedApiError(`the broker does not support ${api.name}`)
-      }
       if (broker === 'any') return await client.request(api, body)
       return await (await client.broker(broker)).request(api, body)
     } catch (error) {

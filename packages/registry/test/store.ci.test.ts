@@ -1,4 +1,4 @@
-import { ClusterClient, KafkaConnection, Producer } from '@trimaran/client'
+import { ClusterClient, Producer } from '@trimaran/client'
 import { apis, encodeBatch, errorCodes, privateApis } from '@trimaran/protocol'
 import { systemClock } from '@trimaran/runtime/clock'
 import { systemRandom } from '@trimaran/runtime/random'
@@ -496,12 +496,3 @@ test('a backup that another node loads meanwhile is no failure, and its schemas 
   expect(await call('GET /schemas/ids/7')).toMatchObject({ schema: '"long"' })
   expect(events).not.toContain('cannot load schemas from tiered storage')
 })
-
-test('a broker of an earlier release, without FetchSchemaBackup, delays no request', async () => {
-  const { open } = await setUp()
-  const { versionOf } = KafkaConnection.prototype
-  using _ = vi.spyOn(KafkaConnection.prototype, 'versionOf').mockImplementation(function (api) {
-    return api === privateApis.fetchSchemaBackup ? null : versionOf.call(this, api)
-  })
-  expect(await open()(versions, nth(1))).toMatchObject({ id: 1 })
-}, 12_000)

@@ -56,16 +56,13 @@ export interface ReplicaFetchRequest {
   readonly maxBytes: number
   readonly partitions: readonly ReplicaFetchPartition[]
   readonly forgotten: readonly { readonly topicId: TopicId; readonly partition: number }[]
-  /**
-   * The state of the follower's disk. Earlier releases do not send it, in which case the disk is
-   * assumed to have free space.
-   */
+  /** The state of the follower's log directory with the most free space. */
   readonly diskState: DiskState
   /** The follower's log directories that are fuller than `diskState`, if it has several. */
   readonly fullLogDirs: readonly { readonly index: number; readonly state: DiskState }[]
   /**
-   * The leader's process according to the follower's metadata. It is sent only to start a session,
-   * and never by earlier releases. Any other process responds with `sessionUnknown`.
+   * The leader's process according to the follower's metadata. It is sent only to start a session.
+   * Any other process responds with `sessionUnknown`.
    */
   readonly leaderIncarnationId: string | null
   /**
@@ -73,8 +70,7 @@ export interface ReplicaFetchRequest {
    * releases before 0.8.0.
    */
   readonly machineId: string | null
-  /** Null from release 0.5.0 and earlier, which also cannot join fragments. */
-  readonly pipeline: FetchPipelineRequest | null
+  readonly pipeline: FetchPipelineRequest
 }
 export interface FetchPipelineRequest {
   /**
@@ -134,7 +130,7 @@ export interface ReplicaFetchResponse {
    * start.
    */
   readonly partitions: readonly ReplicaFetchResult[]
-  /** Null unless both brokers support pipelining. */
+  /** Null if the session is unknown. */
   readonly pipeline: {
     /** The session epoch of the last fetch that the results take into account. */
     readonly lastEpoch: number
@@ -152,10 +148,7 @@ export interface ReplicaFetchResult {
   readonly errorCode: number
   readonly leaderEpoch: LeaderEpoch
   readonly highWatermark: Offset
-  /**
-   * The leader's `Partition.acksOneEndOffset`, or 0 if the high watermark has reached it. Releases
-   * before 0.7.0 always send 0.
-   */
+  /** The leader's `Partition.acksOneEndOffset`, or 0 if the high watermark has reached it. */
   readonly acksOneEndOffset: Offset
   /** The leader's `Partition.syncEndOffset`. Releases before 0.8.0 neither send nor obey it. */
   readonly syncEndOffset: Offset
@@ -165,14 +158,11 @@ export interface ReplicaFetchResult {
    * started before. The offsets from here to its actual log start offset are its "missing prefix".
    *
    * With a divergence or OFFSET_OUT_OF_RANGE, this field is set whenever there is a missing prefix.
-   * Any other result puts that earlier offset in `logStartOffset`, so that followers of any release
-   * keep their copies of those records, and sets this field only if the follower has some of them.
+   * Any other result puts that earlier offset in `logStartOffset`, so that followers keep their copies
+   * of those records, and sets this field only if the follower has some of them.
    */
   readonly missingFromOffset: Offset | null
-  /**
-   * The end of the missing prefix, if `logStartOffset` is its start. Releases before 0.7.0 never
-   * send it.
-   */
+  /** The end of the missing prefix, if `logStartOffset` is its start. */
   readonly missingToOffset: Offset | null
   /** With a divergence or OFFSET_OUT_OF_RANGE: disabling tiering has deleted the missing prefix. */
   readonly wasPrefixTiered: boolean
@@ -190,7 +180,7 @@ export interface ReplicaFetchResult {
   readonly wasOnlyUnverified: boolean
   /** Complete batches in their on-disk format, unless `fragment` is set. */
   readonly records: Uint8Array
-  /** The log end offset that the follower must have. Valid if the response has `pipeline`. */
+  /** The log end offset that the follower must have. */
   readonly fetchOffset: Offset
   /** Set if a batch is spread over several responses. A session has one such batch at a time. */
   readonly fragment: { readonly startByte: number; readonly totalBytes: number } | null

@@ -66,8 +66,5 @@ export const roleIn = (
 ): 'leader' | 'follower' | 'leaderless' =>
   leader === brokerId ? 'leader' : leader === noLeader ? 'leaderless' : 'follower'
 
-/**
- * The partition epoch of a fetch that only compares records, and acknowledges none. To an earlier
- * release it looks outdated, so that leader does not add the follower to the ISR either.
- */
+/** The partition epoch of a fetch that only compares records, and acknowledges none. */
 export const comparisonPartitionEpoch = -2

@@ -1,9 +1,8 @@
-import { concatBytes } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import { TestClient } from '@trimaran/test-support/broker/client'
 import { batchOf } from '@trimaran/test-support/broker/test-cluster'
 import { describe, expect, test } from 'vitest'
-import { decodeEnvelope, encodeEnvelope } from '../../transport/src/rpc/envelope.ts'
+import { decodeEnvelope } from '../../transport/src/rpc/envelope.ts'
 import { HandoverCluster } from './support/handover-cluster.ts'
 
 /** Node 2 is in sync, but lacks the acks=1 records of the last second. */
@@ -288,27 +287,6 @@ test('a leader whose report is lost is not replaced', async () => {
   expect(await cluster.electPreferred()).toMatchObject({
     errorCode: errorCodes.PREFERRED_LEADER_NOT_AVAILABLE,
   })
-  expect(await cluster.lost()).toEqual([])
-})
-
-test('a leader of 0.6.0 is not called, and is replaced unless it holds its session', async () => {
-  const cluster = await HandoverCluster.start([3, 2])
-  const calls = []
-  cluster.onTheWay = (from, _to, frame) => {
-    const envelope = decodeEnvelope(frame.slice())
-    calls.push(envelope.call)
-    if (from !== 3 || envelope.kind !== 'request' || envelope.call !== 'heartbeat') return frame
-    const body = { ...envelope.body, handoverReports: null }
-    return concatBytes(encodeEnvelope({ ...envelope, body }))
-  }
-  cluster.withholdRecords(2)
-  await cluster.load(5000)
-  await cluster.reassign([2, 3])
-  expect((await cluster.electPreferred()).errorCode).toBe(errorCodes.PREFERRED_LEADER_NOT_AVAILABLE)
-  cluster.resume(2)
-  await cluster.load(2000)
-  expect(await cluster.electPreferred()).toMatchObject({ errorCode: errorCodes.NONE })
-  expect(calls).not.toContain('prepareHandover')
   expect(await cluster.lost()).toEqual([])
 })
 

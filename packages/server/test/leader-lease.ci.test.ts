@@ -3,8 +3,7 @@ import { describe, expect, test } from 'vitest'
 import { TestClient } from '@trimaran/test-support/broker/client'
 import { batchOf } from '@trimaran/test-support/broker/test-cluster'
 import { loadConfig } from '../../config/src/server-config.ts'
-import { concatBytes } from '@trimaran/common'
-import { decodeEnvelope, encodeEnvelope } from '../../transport/src/rpc/envelope.ts'
+import { decodeEnvelope } from '../../transport/src/rpc/envelope.ts'
 import { Nodes } from './support/nodes.ts'
 
 /** `leader` leads orders-0 and the groups. `next` succeeds it; one of them is the controller. */
@@ -163,19 +162,6 @@ test.each([false, true])(
     await load(4000)
     drop((_from, to, { call }) => to === third && call === 'replicaFetch')
     expect(await load(100)).toEqual([Infinity, Infinity])
-  },
-)
-
-test.each([false, true])(
-  'voters of earlier releases confirm a leader (active controller: %s)',
-  async leadsQuorum => {
-    const { nodes, third, load } = await start({ leadsQuorum })
-    nodes.onTheWay = (from, to, frame) => {
-      if (isolating(third)(from, to)) return null
-      const envelope = decodeEnvelope(frame)
-      return envelope.body?.isLocal ? concatBytes(encodeEnvelope({ ...envelope, body: {} })) : frame
-    }
-    expect(Math.max(...(await load(3000)))).toBeLessThan(450)
   },
 )
 
@@ -493,7 +479,7 @@ test('acks=1 ignores min.insync.replicas, but needs the lease while the ELR has 
 test('acks=1 times out on a leader that knows of a controller that it cannot reach', async () => {
   const cluster = await start()
   const isCut = faults['loses one link'](cluster)
-  // Without peer fetches, as with voters of 0.5.0, the leader does not learn that it was replaced.
+  // Without peer fetches, the leader does not learn that it was replaced.
   cluster.drop((from, to, { message }) => isCut(from, to) || message?.fetchId < 0)
   const sent = await cluster.settled(cluster.send(), 15_100)
   expect(sent.errorCode).toBe(errorCodes.REQUEST_TIMED_OUT)

@@ -159,13 +159,12 @@ test('a replica keeps its log while no other one can verify its copy', async () 
   const others = nodes.ids
     .filter(id => id !== nodes.leader)
     .map(id => nodes.node(id).broker.replicas)
-  // A node of an earlier release drops the request.
   for (const replicas of others) replicas.checkCopy = () => new Promise(() => {})
   faults.corrupt(nodes, nodes.leader, 2)
   expect(await nodes.consume()).toBe(recordCount)
   await nodes.run(10_000)
   expect(rebuilt(nodes)).toEqual([])
-  expect(warnings(nodes)).toContain('earlier release')
+  expect(warnings(nodes)).toContain('not yet verified their copies')
   delete others[0].checkCopy
   await untilRepaired(nodes)
   expect(rebuilt(nodes)).toHaveLength(1)

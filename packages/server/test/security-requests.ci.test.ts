@@ -202,19 +202,10 @@ test('the users of a node that is not the first controller are recorded, and onl
   expect(await offer()).toEqual([[], [{ missingUsers: ['alice'] }]])
 })
 
-test('UnregisterController is not forwarded to a 0.5.0 leader, which would drop it', async () => {
-  const { nodes, call } = await start([1, 2, 3])
-  const unregister = async () =>
-    (await call('admin', apis.unregisterController, 0, { controllerId: 9 })).errorCode
-  expect(await unregister()).toBe(errorCodes.CONTROLLER_ID_NOT_REGISTERED)
-  nodes.onTheWay = (_from, _to, frame) => {
-    const envelope = decodeEnvelope(frame)
-    if (envelope.call === 'unregisterController') return null
-    if (envelope.kind !== 'response' || envelope.call !== 'describeQuorum') return frame
-    const voters = envelope.body.voters.map(each => ({ ...each, formatVersion: 4 }))
-    return concatBytes(encodeEnvelope({ ...envelope, body: { ...envelope.body, voters } }))
-  }
-  expect(await unregister()).toBe(errorCodes.UNSUPPORTED_VERSION)
+test('UnregisterController rejects an unknown controller', async () => {
+  const { call } = await start([1, 2, 3])
+  const { errorCode } = await call('admin', apis.unregisterController, 0, { controllerId: 9 })
+  expect(errorCode).toBe(errorCodes.CONTROLLER_ID_NOT_REGISTERED)
 })
 
 test('a DENY for a host name is reported once', async () => {

@@ -5,7 +5,6 @@ import { expect, test } from 'vitest'
 import { TestClient, TestConnection } from '@trimaran/test-support/broker/client'
 import { loadConfig } from '../../config/src/server-config.ts'
 import { decodeEnvelope, encodeEnvelope } from '../../transport/src/rpc/envelope.ts'
-import { offerInitialSecurity } from '../src/node/security/initial-security.ts'
 import { Nodes } from './support/nodes.ts'
 
 const { NONE, INVALID_REQUEST, POLICY_VIOLATION, UNSUPPORTED_VERSION } = errorCodes
@@ -98,25 +97,6 @@ test('a node that is older or down fails the whole request, until it is upgraded
   nodes.start(otherId, [1, 2, 3], { properties })
   await nodes.run(3000)
   expect(await create(...acls)).toEqual([NONE, NONE])
-})
-
-test('no subnet is sent to an older controller, which would store it without effect', async () => {
-  const { nodes, node, create, rewrite } = await start([1, 2, 3])
-  const calls = new Set()
-  rewrite(envelope => {
-    calls.add(envelope.call)
-    if (envelope.kind !== 'response' || envelope.call !== 'describeQuorum') return null
-    const voters = envelope.body.voters.map(each => ({ ...each, formatVersion: 5 }))
-    return { ...envelope, body: { ...envelope.body, voters } }
-  })
-  expect(await create(allow('10.0.0.0/8'))).toEqual([UNSUPPORTED_VERSION])
-  const logged = []
-  const initial = { credentials: [], acls: [deny('10.0.0.0/8')] }
-  void offerInitialSecurity(node, initial, (_level, phrase) => logged.push(phrase))
-  await nodes.run(100)
-  expect(logged).toEqual(['initial users and ACLs are waiting for support of subnets'])
-  expect([calls.has('createAcls'), calls.has('recordInitialSecurity')]).toEqual([false, false])
-  nodes.kill(1, 2, 3)
 })
 
 test('stored subnets take effect only when one request repeats all of them', async () => {

@@ -96,6 +96,7 @@ const fetchFrom2 = () =>
     diskState: 'hasRoom',
     fullLogDirs: [],
     leaderIncarnationId: null,
+    pipeline: { depth: 1, responseCount: 0, freeBytes: 1000, paused: [] },
     machineId: null,
   })
 

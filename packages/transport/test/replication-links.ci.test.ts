@@ -211,26 +211,6 @@ test.each(['replicaFetchMaxBytes', 'replicaFetchResponseMaxBytes'])(
   },
 )
 
-test('a peer without pipelining gets one fetch at a time, and whole batches', async () => {
-  const cluster = new LinkedReplicas({ megabits: 30 })
-  // An older leader ignores these fields, and an older follower does not send them.
-  cluster.intercept = envelope => {
-    const partitions = envelope.body.partitions.map(each =>
-      envelope.kind === 'request'
-        ? { ...each, isPipelined: false }
-        : { ...each, fetchOffset: 0, fragment: null },
-    )
-    return { ...envelope, body: { ...envelope.body, partitions, pipeline: null } }
-  }
-  await cluster.start([[1]])
-  for (let index = 0; index < 5; index++) void cluster.write(0, 500_000)
-  await cluster.clock.run(10)
-  cluster.addFollower(0)
-  await cluster.clock.run(3_000)
-  expect([cluster.log(2).logEndOffset, sessionCount(cluster)]).toEqual([5, 1])
-  expect(cluster.requests.every(({ pipeline }) => pipeline.depth === 1)).toBe(true)
-})
-
 test('a pipeline that loses all its messages times out as quickly as one fetch', async () => {
   const cluster = await LinkedReplicas.started()
   cluster.intercept = () => null

@@ -181,6 +181,7 @@ export class LargeCluster {
       logDirState: null,
       wantFence: false,
       wantShutDown: state === 'stopping',
+      handoverReports: [],
     }
   }
 

@@ -217,6 +217,7 @@ export class TestCluster {
       metadataOffset: this.image.endOffset,
       wantFence: false,
       wantShutDown: false,
+      handoverReports: [],
       ...change,
     })
   }

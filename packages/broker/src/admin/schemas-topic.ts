@@ -22,10 +22,10 @@ export async function forwardSchemaIds(
     const forwarded = await forward(context.controller, 'updateFeatures', request, forwardTimeoutMs)
     if (forwarded.kind === 'failed') return forwarded
     const { schemaIds: result, ...outcome } = forwarded.response
-    if (result || outcome.errorCode !== errorCodes.NONE) return { ...outcome, ...result }
+    return { ...outcome, ...result }
   }
-  // Until a rolling upgrade reaches the controller, conditional appends alone keep IDs unique.
-  // That requires a topic that has lost nothing.
+  // A cluster that was stored in format 1 keeps it until all its nodes have started. Until then,
+  // conditional appends alone keep IDs unique. That requires a topic that has lost nothing.
   const { floor, gap, lostIdMax, missingCount, highestId } = schemaIdsOf(context.image())
   const mayHaveLostIds = gap > 0 || missingCount > 0 || schemaIds.highestId < highestId
   if (mayHaveLostIds && (schemaIds.allocates || schemaIds.importedId > 0))
@@ -43,7 +43,7 @@ export async function forwardSchemaIds(
  */
 export function protectedSchemasTopics(context: AdminContext): Set<string> {
   const { brokers, topicsByName } = context.image()
-  // A controller of an earlier release omits the topic from this broker's registration.
+  // This broker's own registration may not be in the metadata yet.
   const names = [context.config, ...brokers.values()].map(each => each.schemasTopic ?? '')
   return new Set(names.filter(name => topicsByName.get(name)?.partitions.length === 1))
 }

@@ -6,13 +6,8 @@
  * Unlike in Kafka, a subnet that cannot be enforced yet fails the whole request, because its ALLOWs
  * could grant too much without a DENY.
  */
-import {
-  type CallOutcome,
-  canMatchHost,
-  enforcesSubnets,
-  subnetAclsFormatVersion,
-} from '@trimaran/metadata'
-import { apis, errorCodes, hasSubnet, hasValidSubnet, type RequestOf } from '@trimaran/protocol'
+import { type CallOutcome, canMatchHost } from '@trimaran/metadata'
+import { apis, errorCodes, type RequestOf } from '@trimaran/protocol'
 import { requireClusterAccess } from '../access/rules.ts'
 import {
   aclText,
@@ -22,27 +17,12 @@ import {
 } from '../admin/acl-requests.ts'
 import { logChange } from '../admin/audit-log.ts'
 import { changeSecurity } from '../admin/change-security.ts'
-import { checkControllerFormat } from '../metadata/cluster-format.ts'
 import type { AdminContext } from '../dispatch/context.ts'
 import { handler } from '../dispatch/handler.ts'
 
 const failed = ({ creations }: RequestOf<typeof apis.createAcls>, outcome: CallOutcome) => ({
   results: creations.map(() => outcome),
 })
-
-/** A controller of an earlier release would store a subnet, and no node would enforce it. */
-const checkSubnetSupport = (context: AdminContext): Promise<CallOutcome | null> =>
-  checkControllerFormat(
-    context,
-    subnetAclsFormatVersion,
-    'ACLs with subnets',
-    context.config.requestTimeoutMs,
-  )
-
-const subnetsUnconfirmed = {
-  errorCode: errorCodes.REQUEST_TIMED_OUT,
-  errorMessage: 'The ACLs were stored, but their subnets may not be enforced. Repeat the request.',
-}
 
 export const createAcls = handler({
   api: apis.createAcls,
@@ -56,19 +36,12 @@ export const createAcls = handler({
     for (const acl of acls)
       rejectUnknownCodes(acl.resourceType, acl.patternType, acl.operation, acl.permissionType)
     if (!hasAuthorizer(context)) return failed(request, securityDisabled)
-    const unsupported = acls.some(hasSubnet) ? await checkSubnetSupport(context) : null
-    if (unsupported !== null) return failed(request, unsupported)
     // Even an ALLOW revokes access under allow.everyone.if.no.acl.found.
     const changed = await changeSecurity(context, 'createAcls', { acls }, { mayRevoke: true })
     if ('failure' in changed) return failed(request, changed.failure)
     const { results } = changed.response
     const created = acls.filter((_acl, index) => results[index]?.errorCode === errorCodes.NONE)
     logChange(context, 'ACLs created', created.map(aclText))
-    if (created.some(hasValidSubnet)) {
-      // An older controller may have been elected since the check above.
-      await context.imageWaiters.waitUntil(enforcesSubnets)
-      if (!enforcesSubnets(context.image())) return failed(request, subnetsUnconfirmed)
-    }
     const unmatchable = created.find(acl => !canMatchHost(acl))
     if (unmatchable !== undefined) {
       context.logEvent('warn', 'ACL matches no client: its host is not an IP address', {

@@ -4,9 +4,8 @@
  *
  * It is never denied, but omits what the caller may not see (`access/visible-events.ts`).
  */
-import { isShortStall } from '@trimaran/journal/stalls'
 import { serializeEvent, journalStreams } from '@trimaran/journal/file-format'
-import { errorCodes, privateApis, type ResponseOf, trimaranSoftwareName } from '@trimaran/protocol'
+import { errorCodes, privateApis, type ResponseOf } from '@trimaran/protocol'
 import { utf8 } from '@trimaran/protocol/sasl/encodings'
 import { checkedByHandler } from '../access/rules.ts'
 import { visibleEvents } from '../access/visible-events.ts'
@@ -15,11 +14,6 @@ import { handler } from '../dispatch/handler.ts'
 
 /** The formats of the opaque paging cursors that `ReadEvents` returns. */
 const cursorPattern = /^(r\d{1,15}|stored|\d{1,15}:\d{1,15})$/
-
-/** `why` of releases before 0.7.0 lists each short stall as an incident, which hides the others. */
-function listsEachStall({ connection: { clientSoftware } }: AdminContext): boolean {
-  return clientSoftware?.name === trimaranSoftwareName && /^0\.[0-6]\./.test(clientSoftware.version)
-}
 
 export const describeEvents = handler({
   api: privateApis.describeEvents,
@@ -30,10 +24,7 @@ export const describeEvents = handler({
     if (stream === undefined || !cursorPattern.test(request.cursor ?? 'stored'))
       return failed(request, errorCodes.INVALID_REQUEST)
     const page = await context.readEvents({ ...request, stream })
-    const selected = listsEachStall(context)
-      ? page.events.filter(each => !isShortStall(each))
-      : page.events
-    const lines = visibleEvents(selected, context.caller).map(serializeEvent)
+    const lines = visibleEvents(page.events, context.caller).map(serializeEvent)
     const events = utf8(lines.join(''))
     return { errorCode: errorCodes.NONE, events, nextCursor: page.cursor }
   },

@@ -6,25 +6,14 @@ import { apis, errorCodes } from '@trimaran/protocol'
 import { requireClusterAccess } from '../access/rules.ts'
 import { forward } from '../admin/forward.ts'
 import { logChange } from '../admin/audit-log.ts'
-import { checkControllerFormat } from '../metadata/cluster-format.ts'
 import type { AdminContext } from '../dispatch/context.ts'
 import { handler } from '../dispatch/handler.ts'
-
-/** Controllers that support this metadata format also serve the RPC. */
-const firstFormatVersion = 5
 
 export const unregisterController = handler({
   api: apis.unregisterController,
   versions: { min: 0, max: 0 },
   access: requireClusterAccess('alter'),
   handle: async ({ controllerId }, context: AdminContext) => {
-    const rejection = await checkControllerFormat(
-      context,
-      firstFormatVersion,
-      'UnregisterController requests',
-      context.config.requestTimeoutMs,
-    )
-    if (rejection !== null) return rejection
     const forwarded = await forward(
       context.controller,
       'unregisterController',

@@ -1,8 +1,7 @@
 /** Serves DescribeMirrors and AlterMirrors. */
-import { mirrorFormatVersion, type MirrorState, mirrorStates } from '@trimaran/metadata'
+import { type MirrorState, mirrorStates } from '@trimaran/metadata'
 import { errorCodes, type privateApis, type RequestOf, type ResponseOf } from '@trimaran/protocol'
 import { logChange } from '../admin/audit-log.ts'
-import { checkControllerFormat } from '../metadata/cluster-format.ts'
 import type { HandlerContext } from '../dispatch/context.ts'
 import { forwardChange } from '../admin/forward-change.ts'
 import { catchUpMetadata } from '../metadata/stale-reads.ts'
@@ -50,13 +49,6 @@ export async function alterStates(
   const topics = request.topics.map(topic => ({ ...topic, state: topic.state as MirrorState }))
   if (topics.some(({ state }) => !mirrorStates.includes(state)))
     return failed(errorCodes.INVALID_REQUEST, `The states are ${mirrorStates.join(', ')}.`)
-  const rejection = await checkControllerFormat(
-    context,
-    mirrorFormatVersion,
-    'Mirrors',
-    forwardTimeoutMs,
-  )
-  if (rejection !== null) return failed(rejection.errorCode, rejection.errorMessage)
   const forwarded = await forwardChange(
     context,
     'alterMirrors',

@@ -89,7 +89,7 @@ async function upgradeFormat(
     ![NONE, UNSUPPORTED_VERSION, errorCodes.BROKER_NOT_AVAILABLE].some(code => code === errorCode)
   )
     return streamsHeartbeatError(COORDINATOR_LOAD_IN_PROGRESS, errorMessage)
-  // After a success, either this broker lags, or the controller is too old to know the request.
+  // After a success, this broker's metadata lags.
   const message = `Streams groups are unavailable ${errorMessage ?? untilAllAreUpgraded}.`
   reportNotReady(context, groupId, 'formatUpgrade', message)
   return streamsHeartbeatError(

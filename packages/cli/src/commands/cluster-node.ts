@@ -5,7 +5,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { formatCount, CliError, UsageError } from '@trimaran/common/tool'
 import {
-  hasLiveLeader,
   fetchView,
   type ClusterView,
   type NodeView,
@@ -145,17 +144,8 @@ function pendingSuccessors(view: ClusterView, id: number): readonly string[] {
 function pendingConditions(view: ClusterView, id: number): readonly string[] {
   const node = view.nodes.find(each => each.id === id)
   if (node === undefined || node.state === 'unresponsive') return ['its HTTP port to respond']
-  if (node.waitsFor.length > 0) return node.waitsFor
-  // A container may run 0.1.0, which does not report readiness.
-  const remaining = node.isReady === true ? 0 : outOfSyncCount(view, id)
-  return remaining === 0 ? [] : [`${formatCount(remaining, 'replica')} to catch up`]
+  return node.waitsFor
 }
-
-const outOfSyncCount = (view: ClusterView, id: number): number =>
-  view.topics
-    .flatMap(topic => topic.partitions)
-    .filter(partition => partition.replicas.includes(id) && !partition.isr.includes(id))
-    .filter(partition => hasLiveLeader(partition, view.nodes)).length
 
 async function warnAboutLastCopies(cluster: ManagedCluster, id: number): Promise<void> {
   if (cluster.nodes.length === 1) return

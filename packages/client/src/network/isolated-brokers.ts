@@ -33,7 +33,7 @@ export const isForwardedApi = ({ key }: Api): boolean =>
     privateApis.restoreCluster,
   ].some(each => each.key === key)
 
-/** False for Kafka and for earlier releases, which do not report it. */
+/** False for Kafka, which does not report it. */
 export async function isIsolated(broker: KafkaConnection, timeoutMs?: number): Promise<boolean> {
   if (broker.versionOf(privateApis.describeNode) === null) return false
   const includes = { includeReplicas: false, includeRates: false, includeClients: false }

@@ -22,7 +22,6 @@ interface Session {
   damagedReplicas?: TopicPartitions | undefined
   /** When the broker registered, if that followed a clean shutdown. */
   cleanRestartMs?: number
-  supportsHandover?: boolean
   /** The reports that came with the broker's request to shut down. */
   shutdownReports?: HandoverReports | null
   /** The offset of the last entry that may have made the broker a leader. */
@@ -112,15 +111,6 @@ export class BrokerSessions {
   hasRestartedCleanly(brokerId: BrokerId, nowMs: number): boolean {
     const restartMs = this.#sessions.get(brokerId)?.cleanRestartMs ?? -Infinity
     return nowMs - restartMs < this.#sessionTimeoutMs
-  }
-
-  reportHandoverSupport(brokerId: BrokerId, isSupported: boolean): void {
-    const session = this.#sessions.get(brokerId)
-    if (session !== undefined) session.supportsHandover = isSupported
-  }
-
-  supportsHandover(brokerId: BrokerId): boolean {
-    return this.#sessions.get(brokerId)?.supportsHandover === true
   }
 
   recordElection(brokerId: BrokerId, offset: Offset): void {

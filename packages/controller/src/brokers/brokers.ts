@@ -205,13 +205,12 @@ function startControlledShutdown(
 ): ChangeStep {
   const broker = cluster.image.brokers.get(brokerId)
   if (broker === undefined || !isBrokerActive(broker)) return { records: [] }
-  // Brokers before 0.7.0 send no reports. Any other sends new ones if its last are outdated.
-  const hasReports = sessions.shutdownReportsOf(brokerId) !== null
-  if (!hasReports && sessions.supportsHandover(brokerId)) return { records: [] }
+  // The broker sends new reports if its last ones are outdated.
+  if (sessions.shutdownReportsOf(brokerId) === null) return { records: [] }
   const changes = runToCompletion(
     removeFromLeaderAndIsr(cluster, brokerId, {
       max: partitionsPerStepMax,
-      isStopping: hasReports,
+      isStopping: true,
     }),
   )
   return changes.length === partitionsPerStepMax

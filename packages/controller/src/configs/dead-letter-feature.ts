@@ -33,7 +33,6 @@ export function checkDeadLetterTopic(cluster: Cluster, topicName: string): CallO
   return checkDeadLetterSupport(cluster)
 }
 
-/** An older broker would also forward these configs without authorizing them. */
 export function checkDeadLetterSupport(cluster: Cluster): CallOutcome {
   const blocker = formatUpgradeBlocker(cluster, deadLetterFormatVersion)
   return blocker === null

@@ -117,9 +117,7 @@ export function initialConfigRecords(cluster: Cluster): ConfigRecord[] {
   return minIsrRecords('', chooseMinIsr(cluster, minIsrKey, 1))
 }
 
-/**
- * A controller of an earlier release drops the settings from a registration, so they are resent.
- */
+/** A controller of release 0.7.0 drops the settings from a registration, so they are resent. */
 export function lateSettingsRecords(
   broker: BrokerImage,
   settings: SharedSettings,

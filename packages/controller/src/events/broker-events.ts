@@ -76,10 +76,7 @@ export function emitUnfenced(collector: EventCollector, brokerId: BrokerId): Rec
   return { reason: 'unfenced', cause }
 }
 
-/**
- * Reports a hung disk as `slow` with `isHung` set, and with the reason `lagging`, because earlier
- * releases can display only those values.
- */
+/** The stored format describes a hung disk as `slow` with `isHung`, and the reason `lagging`. */
 export function emitHungDisk(
   collector: EventCollector,
   brokerId: BrokerId,

@@ -17,7 +17,9 @@ import { HandoverReports } from './handover-reports.ts'
 import { isAwaited } from '../brokers/suspended-leaders.ts'
 
 const canReport = (cluster: Cluster, sessions: BrokerSessions, leader: BrokerId): boolean =>
-  sessions.supportsHandover(leader) && !cluster.isUnreachable(leader)
+  cluster.config.prepareHandover !== undefined &&
+  sessions.hasContacted(leader, cluster.image.brokers.get(leader)?.epoch) &&
+  !cluster.isUnreachable(leader)
 
 /** Implements `Cluster.incompleteFollowers`. Without a report, every follower is incomplete. */
 export function findIncompleteFollowers(
@@ -32,8 +34,7 @@ export function findIncompleteFollowers(
   if (shutdownReports !== null) return shutdownReports.get(topicId, partition) ?? []
   const reported = reports?.get(topicId, partition)
   if (reported !== undefined) return reported
-  // A leader that is about to be fenced, or runs a release before 0.7.0, is replaced as in a
-  // failover. The release of an awaited leader is not known yet.
+  // A leader that is about to be fenced is replaced as in a failover.
   const isFailover =
     !canReport(cluster, sessions, leader) &&
     !isAwaited(cluster, leader) &&

@@ -145,7 +145,7 @@ const hasDeletedAllOf = (a: Candidate, b: ReplicaLog): boolean =>
  * ranks highest (2), because the other replicas in doubt may be left over from an earlier recovery.
  */
 function trustRank(log: Candidate): number {
-  const mayBeBackup = log.hasLostSyncedRecords ?? log.previousEndOffset > log.logEndOffset
+  const mayBeBackup = log.hasLostSyncedRecords === true
   if (!log.isInDoubt || mayBeBackup) return 0
   return log.isLastIsrMember ? 2 : 1
 }

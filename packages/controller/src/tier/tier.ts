@@ -154,7 +154,7 @@ function commitRemoteLog(image: Image, request: Request<'commitRemoteLog'>): Res
     const message = `The tiered end offset cannot decrease from ${before.endOffset} to ${log.endOffset}.`
     return failure('INVALID_REQUEST', message)
   }
-  // A leader of a release before 0.5.0 omits this field.
+  // Uploaded records stay compacted, so this offset never decreases.
   const compactedEndOffset = Math.max(before.compactedEndOffset, log.compactedEndOffset)
   return [remoteLogRecord(before, { ...log, compactedEndOffset })]
 }

@@ -165,7 +165,7 @@ function newTopicRecords(
   const history = mayCompactByDefault(image) ? {} : ({ isNeverCompacted: true } as const)
   const isDefaulted =
     leavesFactorOpen(topic) && explicitNumber(cluster, 'default.replication.factor') === undefined
-  // A broker of an earlier release creates an internal topic with the same request as an operator.
+  // A broker of release 0.7.0 creates an internal topic with the same request as an operator.
   const isFromOperator =
     internal !== undefined && topic.isInternal !== true && haveAllBrokersReported(image)
   const choice = isFromOperator && !leavesFactorOpen(topic) && ({ hasChosenFactor: true } as const)

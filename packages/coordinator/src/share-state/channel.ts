@@ -53,7 +53,7 @@ export interface EndOffsetsRequest {
 export interface EndOffsetsResponse {
   /** One high watermark per partition, in order, or −1 if the broker is not its leader. */
   readonly offsets: readonly Offset[]
-  /** One entry per partition, in order. Empty if the broker runs release 0.3.0. */
+  /** One entry per partition, in order. */
   readonly logs: readonly LogComparison[]
 }
 /**

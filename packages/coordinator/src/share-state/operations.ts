@@ -86,7 +86,7 @@ export interface ShareStateResult {
    * Returned only by `read`. Sorted from `startOffset`, non-overlapping, and possibly with gaps.
    */
   readonly batches: readonly StateBatch[]
-  /** Returned by `read` and `summarize`, unless the coordinator runs release 0.3.0. */
+  /** Returned by `read` and `summarize`. */
   readonly checkpoint?: LogCheckpoint | null
 }
 

@@ -157,7 +157,7 @@ function describeTruncation({
       sentence,
       detail: 'unacknowledged, after a planned leader change',
       rule,
-      loss: 'Nothing acknowledged. A planned leader change waits until the successor has every acknowledged record, unless a node runs 0.6.0 or earlier.',
+      loss: 'Nothing acknowledged. A planned leader change waits until the successor has every acknowledged record, unless a node ran 0.6.0 or earlier.',
     }
   }
   return {

@@ -241,7 +241,7 @@ function findUnfencing({ evidence, recoveries, endMs }: OutageDraft): ClusterEve
 }
 
 /**
- * Peers compare incarnation ids when they reconnect. So does the controller, in every release: a
+ * Peers compare incarnation ids when they reconnect. So does the controller: a
  * new incarnation must register, and that registration is the cause of its unfencing.
  */
 function isSameProcessBack({ endMs, recoveries }: OutageDraft): boolean {

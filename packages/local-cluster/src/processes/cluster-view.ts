@@ -40,7 +40,7 @@ export interface NodeView {
   readonly warnings: readonly string[]
   /** The peers that this node cannot reach. */
   readonly unreachable: NodeStatus['unreachable']
-  /** Null if the node is unresponsive or runs version 0.1.0. */
+  /** Null if the node is unresponsive. */
   readonly isReady: boolean | null
   /** The conditions that have kept the node from becoming ready since it started. */
   readonly waitsFor: readonly string[]
@@ -181,13 +181,12 @@ function nodeView(node: NodeObservation, newest: NodeStatus | null): NodeView {
     port: node.port,
     leaderOf: hostedPartitions.filter(partition => partition.leader === node.id).length,
     replicaOf: hostedPartitions.length,
-    // Nodes of the first build of 0.1.0 do not report `diskWaitMs`.
     diskWaitMs: nodeStatus?.diskWaitMs ?? 0,
     lastWords: node.fatalError,
     warnings: nodeStatus?.warnings ?? [],
     unreachable: nodeStatus?.unreachable ?? [],
-    isReady: nodeStatus?.readiness?.isReady ?? null,
-    waitsFor: nodeStatus?.readiness?.waitsFor ?? [],
+    isReady: nodeStatus?.readiness.isReady ?? null,
+    waitsFor: nodeStatus?.readiness.waitsFor ?? [],
     lastCopyCount: nodeStatus?.broker?.lastCopyCount ?? null,
     lastCopyPartitions: nodeStatus?.broker?.lastCopyPartitions ?? [],
     strays: nodeStatus?.strays ?? [],

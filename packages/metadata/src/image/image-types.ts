@@ -42,9 +42,9 @@ export interface BrokerImage {
   readonly nodePort: number
   readonly rack: string | null
   readonly logDirs: readonly Uuid[]
-  /** Absent if the broker or the controller runs a release without multiple log directories. */
+  /** Absent in a registration that a release without multiple log directories stored. */
   readonly logDirState?: LogDirState
-  /** The topic of the broker's schema registry. Absent without one, and in earlier releases. */
+  /** The topic of the broker's schema registry. Absent without one. */
   readonly schemasTopic?: string
   /** Set if the broker's static `log.cleanup.policy` is known not to include `compact`. */
   readonly hasUncompactedDefault?: true

@@ -59,7 +59,7 @@ const streamsClientKeys: ReadonlySet<string> = new Set([
 
 /**
  * Completes a sentence about a group config that cannot be set at all, or returns null. The target
- * of a mirror may be an earlier release, which has no streams groups.
+ * of a mirror may have no streams groups.
  */
 export function groupConfigProblem(key: string, { hasStreamsGroups = true } = {}): string | null {
   const clientKey = /^streams\.(.*)/.exec(key)?.[1]

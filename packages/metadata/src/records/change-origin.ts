@@ -14,8 +14,5 @@ const fields = {
  */
 export type ChangeOrigin = MessageOf<typeof fields>
 
-/**
- * The request field for the client that requested a change. Null for internal operations, and in
- * requests from brokers of earlier releases.
- */
+/** The request field for the client that requested a change. Null for internal operations. */
 export const asker = nullable(message(21, fields))

@@ -75,10 +75,7 @@ const diskStall = {
 }
 export type DiskStall = MessageOf<typeof diskStall>
 
-/**
- * The replica lags because the leader cannot reach it. This is not another `reason`, because nodes
- * of release 0.5.0 and earlier would not understand it.
- */
+/** Qualifies the `reason`: the replica lags because the leader cannot reach it. */
 const unreachableFlag: { readonly isUnreachable?: Field<boolean> } = { isUnreachable: bool(4) }
 
 /** Only the test kit sets this, to depose a leader that it has paused. */
@@ -134,16 +131,13 @@ const replicaReport = {
       needsUncleanElection: bool(3),
     }),
   ),
-  /**
-   * The start offsets of the log's last few leader epochs, oldest first. Empty from earlier
-   * releases.
-   */
+  /** The start offsets of the log's last few leader epochs, oldest first. */
   epochStarts: list(11, { epoch: int<LeaderEpoch>(1), startOffset: int<Offset>(2) }),
-  /** The log is empty and has lost nothing. False if that is unknown, as in older releases. */
+  /** The log is empty and has lost nothing. False if that is unknown. */
   isKnownEmpty: bool(12),
   /**
    * True if fsynced records are missing, which a power loss cannot explain: files were removed or
-   * replaced. Null from 0.3.0 and earlier, which do not report this.
+   * replaced. Never null: release 0.7.0 needs an explicit false.
    */
   hasLostSyncedRecords: nullable(bool(13)),
   /** A corrupt leader has found that no in-sync replica has an intact copy of some records. */
@@ -228,8 +222,7 @@ export const controllerCalls = {
       previousBrokerEpoch: int<BrokerEpoch>(9),
       /**
        * Set if the previous incarnation lost records only in these partitions.
-       * `previousBrokerEpoch` is then −1, so that an older controller, which ignores this field,
-       * assumes that every partition may have lost records.
+       * `previousBrokerEpoch` is then −1.
        */
       losses: nullable(
         message(20, {
@@ -248,7 +241,7 @@ export const controllerCalls = {
       replicasOnReplacedDisks: list(22, topicPartitions),
       /** The topic of the broker's schema registry. Empty if it serves none. */
       schemasTopic: text(23),
-      /** The static `log.cleanup.policy` does not compact. False from releases before 0.6.0. */
+      /** The static `log.cleanup.policy` does not compact. */
       hasUncompactedDefault: bool(30),
       ...sharedSettings,
     },
@@ -268,14 +261,11 @@ export const controllerCalls = {
       diskStall: nullable(message(30, diskStall)),
       /** Null once the controller has confirmed this version. */
       logDirState: nullable(message(31, logDirState)),
-      /**
-       * The open replicas that are corrupt or unreadable, and await repair. Null if there are none,
-       * and from releases before 0.6.0.
-       */
+      /** The open replicas that are corrupt or unreadable, and await repair. Null if none are. */
       damagedReplicas: nullable(list(32, topicPartitions)),
       /**
-       * With `wantShutDown`, the led partitions that have an incomplete replica. Null from releases
-       * before 0.7.0, which do not serve `prepareHandover` either.
+       * With `wantShutDown`, the led partitions that have an incomplete replica. Never null,
+       * because a controller of release 0.7.0 would then replace this leader without a handover.
        */
       handoverReports: nullable(list(33, handoverReport)),
       ...sharedSettings,
@@ -461,7 +451,7 @@ export const controllerCalls = {
     number: 13,
     /**
      * With `isLocal`, any node responds with its own view, and records whether the sender
-     * `needsFullSession` before it may be fenced. Earlier releases ignore these fields.
+     * `needsFullSession` before it may be fenced.
      */
     request: { isLocal: bool(1), needsFullSession: bool(2) } as {
       isLocal: Field<boolean>
@@ -544,10 +534,7 @@ export const controllerCalls = {
     request: {
       validateOnly: bool(1),
       updates: list(2, { name: text(1), level: int(2), allowsDowngrade: bool(3) }),
-      /**
-       * An UpdateSchemaIds request, instead of `updates`. An earlier release would never respond to
-       * a separate call, whereas it responds to this one without `schemaIds`.
-       */
+      /** An UpdateSchemaIds request, instead of `updates`. */
       schemaIds: nullable(
         message(3, {
           highestId: int(1),
@@ -557,10 +544,7 @@ export const controllerCalls = {
           hasLoadedBackups: bool(5),
         }),
       ),
-      /**
-       * If not 0, requests this metadata format instead of `updates`. An earlier release reports
-       * success without raising it.
-       */
+      /** If not 0, requests this metadata format instead of `updates`. */
       formatVersion: int(4),
       asker,
     },

@@ -10,7 +10,7 @@ const partitionEpoch = {
   partition: int(2),
   leaderEpoch: int<LeaderEpoch>(3),
 }
-/** Nodes of release 0.6.0 neither send nor read these two fields. */
+/** Only a request that raises leader epochs, and its response, have these two fields. */
 const requestedEpochs = { leaderEpochs: nullable(list(3, partitionEpoch)) }
 const resultingEpochs = { leaderEpochs: nullable(ints<LeaderEpoch>(4)) }
 

@@ -114,7 +114,7 @@ const node = struct({
   brokerState: nullable(string),
   metadataOffset: int64,
   quorum,
-  /** The nodes that this one has not reached for some seconds. Older nodes omit `address`. */
+  /** The nodes that this one has not reached for some seconds. */
   unreachable: array(
     struct({ nodeId: int32, reason: string, forMs: int64, address: tagged(0, '0+', string) }),
   ),
@@ -141,9 +141,7 @@ const node = struct({
   warnings: array(string),
   /** What the node is waiting for to become ready after startup, without topic names. */
   waitsFor: array(string),
-  /**
-   * False on older nodes, which always leave `replicaProblems` empty, even if there are problems.
-   */
+  /** Always true. The tools treat a node that does not set it as unchecked. */
   reportsReplicaProblems: tagged(0, '0+', boolean),
   /**
    * Replicas that have a storage problem, such as corruption. See `ReplicaProblem` in
@@ -297,7 +295,7 @@ export const describeNode = api({
     includeClients: boolean,
     /**
      * Lets warnings name partitions. A console must not set it for the sample that all its users
-     * share, and those of earlier releases never do.
+     * share.
      */
     includeWarningPartitions: tagged(0, '0+', boolean),
     cursor,
@@ -329,7 +327,7 @@ export const describeNode = api({
     nextCursor: cursor,
     /**
      * True if the broker is fenced or knows no quorum leader, so that it probably cannot forward a
-     * request to the controller. It needs no permission, and is false up to release 0.7.0.
+     * request to the controller. It needs no permission.
      */
     isIsolated: tagged(0, '0+', boolean),
   },

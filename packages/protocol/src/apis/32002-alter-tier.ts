@@ -53,7 +53,7 @@ export const alterTier = api({
         deletedTopicCount: int32,
         /** Topics that this cluster does not know. Their objects are kept. */
         unknownTopicCount: int32,
-        /** Until the owner's lease expires, a takeover needs `force`. −1 from earlier releases. */
+        /** Until the owner's lease expires, a takeover needs `force`. */
         leaseRemainingMs: tagged(0, '0+', int64, -1),
         /** Why a takeover needs `force` even after that. */
         forceReason: tagged(1, '0+', nullable(string), null),

@@ -46,7 +46,7 @@ export const alterMirrors = api({
     ),
     /**
      * In a request without `topics`, reports to this broker that a cutover of these topics is
-     * running. Release 0.6.0 ignores it.
+     * running.
      */
     heartbeatTopicIds: tagged(0, '0+', array(uuid)),
   },

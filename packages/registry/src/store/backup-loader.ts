@@ -5,7 +5,7 @@
 import { CorruptBatchError, decodeFetchedRecords } from '@trimaran/client/fetched-records'
 import { RegistryError } from '../core/errors.ts'
 import { RegistryState } from '../core/state.ts'
-import { type StorePorts, TransientError, UnsupportedApiError } from './ports.ts'
+import { type StorePorts, TransientError } from './ports.ts'
 import type { SchemaTopic } from './schema-topic.ts'
 import { storedRecordOf, type TopicReader } from './topic-reader.ts'
 
@@ -88,14 +88,8 @@ export class BackupLoader {
 
   #list(): Promise<{ isComplete: boolean; keys: readonly string[] }> {
     return this.#store.retry(async () => {
-      try {
-        const { isAdopting, keys } = await this.#topic.fetchBackup(null)
-        return { isComplete: !isAdopting, keys }
-      } catch (error) {
-        // During a rolling upgrade, requests must not wait for a broker that has this API.
-        if (error instanceof UnsupportedApiError) return { isComplete: false, keys: [] }
-        throw error
-      }
+      const { isAdopting, keys } = await this.#topic.fetchBackup(null)
+      return { isComplete: !isAdopting, keys }
     })
   }
 

@@ -12,7 +12,7 @@ export class IdLedger {
   /** The offset up to which a view agrees with the stored checkpoint. */
   readonly #auditedOffsets = new WeakMap<object, number>()
   #sharedAudit: Promise<unknown> | null = null
-  /** False while the controller runs an earlier release. */
+  /** False while the cluster has metadata format 1. */
   #hasCheckpoints = true
 
   constructor(topic: SchemaTopic, reader: TopicReader) {

@@ -6,9 +6,6 @@ export class TransientError extends Error {
   override readonly name = 'TransientError'
 }
 
-/** The broker runs an earlier release, which lacks the API. Another one may have it. */
-export class UnsupportedApiError extends TransientError {}
-
 /**
  * The schema store's injected dependencies. They cover everything nondeterministic, so that the
  * deterministic simulator can run the store unchanged.

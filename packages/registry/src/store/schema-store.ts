@@ -228,7 +228,7 @@ export class SchemaStore {
         const decision = decide({ ...view, allocatedId: reservedId })
         if (decision.records.length === 0) return decision
         const { newId } = decision
-        // An import, a mirroring tool or an earlier release can take an ID after it was allocated.
+        // An import or a mirroring tool can take an ID after it was allocated.
         const isTaken = newId?.kind === 'allocated' && view.state.knowsId(newId.id)
         if (newId !== undefined && (newId.id !== reservedId || isTaken)) {
           reservedId = await this.#ledger.reserve(newId)

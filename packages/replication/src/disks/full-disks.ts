@@ -54,10 +54,7 @@ export class FullDisks {
     return this.#local.some(({ logs }) => logs?.diskCapacity.isLow)
   }
 
-  /**
-   * The state of the directory with the most free space. Leaders of earlier releases read only
-   * this, and not `fullLogDirs`.
-   */
+  /** The state of the directory with the most free space. */
   get localState(): DiskState {
     let state: DiskState = 'exhausted'
     for (const { logs } of this.#local) {

@@ -8,7 +8,7 @@ import { RoundTripFilter } from './round-trip-filter.ts'
 export class FetchPipeline {
   /** The session epoch of the next request. */
   nextEpoch = 0
-  /** True once the session has had a depth above 1, which the leader therefore supports. */
+  /** True once the session has had a depth above 1. */
   isActive = false
   #responseCount = 0
   #depth = 1

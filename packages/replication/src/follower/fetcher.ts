@@ -395,16 +395,14 @@ export class ReplicaFetcher {
 
   #onResponse(response: ReplicaFetchResponse, sessionEpoch: number, sentMs: number): void {
     if (this.#isStopped) return
-    if (response.sessionUnknown) {
+    const { pipeline } = response
+    if (response.sessionUnknown || pipeline === null) {
       this.#onFailure({ reason: 'session unknown' })
       return
     }
     const nowMs = this.#context.clock.monotonicMs()
-    const { pipeline } = response
-    if (pipeline) {
-      const sampleMs = nowMs - sentMs - pipeline.waitedUs / 1000
-      this.#pipeline.onRoundTrip(sampleMs, response, nowMs, this.#linkRoundTripMs)
-    }
+    const sampleMs = nowMs - sentMs - pipeline.waitedUs / 1000
+    this.#pipeline.onRoundTrip(sampleMs, response, nowMs, this.#linkRoundTripMs)
     let results: readonly ReplicaFetchResult[]
     try {
       results = this.#pipeline.receive(response, sessionEpoch)
@@ -412,7 +410,7 @@ export class ReplicaFetcher {
       if (!(error instanceof ClusterError)) throw error
       return this.#onFailure({ err: error })
     }
-    const lastEpoch = pipeline?.lastEpoch ?? sessionEpoch
+    const { lastEpoch } = pipeline
     this.#contact.lastResponseMs = nowMs
     this.#responseNumber++
     this.#failures = 0

@@ -91,7 +91,7 @@ export class FetchSessions {
     while (session.delayedFetches.length >= session.window.depth) this.#finish(session, [])
     session.epoch = request.sessionEpoch
     session.lastFetchMs = this.#context.clock.monotonicMs()
-    for (const name of request.pipeline?.paused ?? []) {
+    for (const name of request.pipeline.paused) {
       const position = this.#find(session, name, table.get(name.topicId, name.partition))
       if (!position) continue
       position.rewind()
@@ -426,7 +426,7 @@ export class FetchSessions {
     timers.cancel(session.lingerTimer)
     this.#armDeadline(session)
     const waitedUs = Math.round((clock.monotonicMs() - delayedFetch.arrivedMs) * 1000)
-    const pipeline = delayedFetch.request.pipeline ? { lastEpoch: session.epoch, waitedUs } : null
+    const pipeline = { lastEpoch: session.epoch, waitedUs }
     delayedFetch.respond({ sessionUnknown: false, partitions, pipeline })
   }
 }

@@ -158,9 +158,9 @@ export class ResponseDraft {
     // catch-up, nor keep it from starting.
     if (name !== 'catchUp' && this.#hasCatchUp) return false
     const { linkBytes } = this.#session.window
-    const { pipeline, maxBytes } = this.#fetch.request
+    const { maxBytes } = this.#fetch.request
     // With a small response limit, the batch would need too many round trips.
-    if (!pipeline || linkBytes >= Math.min(maxBytes, responseBytesMax)) return false
+    if (linkBytes >= Math.min(maxBytes, responseBytesMax)) return false
     return sizeBytes > linkBytes && sizeBytes <= this.#budgetBytes
   }
 

@@ -36,13 +36,13 @@ export class ResponseWindow {
     return this.#catchUpCreditBytes > 0
   }
 
-  onFetch(pipeline: FetchPipelineRequest | null, linkBytes: number, budgetBytes: number): void {
-    this.depth = Math.min(Math.max(pipeline?.depth ?? 1, 1), pipelineDepthMax)
+  onFetch(pipeline: FetchPipelineRequest, linkBytes: number, budgetBytes: number): void {
+    this.depth = Math.min(Math.max(pipeline.depth, 1), pipelineDepthMax)
     // Even without a budget, one batch at a time must be sent.
     this.linkBytes = Math.max(Math.min(linkBytes, budgetBytes), 1)
-    this.#budgetBytes = Math.min(pipeline?.freeBytes ?? Infinity, budgetBytes)
-    // A follower that does not pipeline limits itself to two responses.
-    const receivedCount = pipeline && this.depth > 1 ? pipeline.responseCount : Infinity
+    this.#budgetBytes = Math.min(pipeline.freeBytes, budgetBytes)
+    // At depth 1, a follower limits itself to two responses.
+    const receivedCount = this.depth > 1 ? pipeline.responseCount : Infinity
     for (let oldest = this.#inFlight[0]; oldest; oldest = this.#inFlight[0]) {
       if (oldest.sessionEpoch >= receivedCount) break
       this.#inFlight.shift()

@@ -7,7 +7,7 @@ import type { OtherCopies } from './decision-table.ts'
 /** A check reads a whole log, so repeating it backs off from 10 seconds to six hours. */
 const recheckMinMs = 10_000
 const recheckMaxMs = 6 * 3_600_000
-/** After a check without a result. A node of an earlier release never responds. */
+/** After a check without a result. */
 const retryMinMs = 1_000
 const retryMaxMs = 60_000
 /** A quarter of the transport's limit on the pending requests to one peer. */

@@ -20,9 +20,9 @@ export type DeletedPrefixesServices = Services<
 >
 
 /**
- * A leadership transfer names the next leader (the successor). Controllers of earlier releases
- * ignore that, so two replicas could pass leadership back and forth without serving. If the
- * controller elects a different replica, this broker attempts no transfer for this long.
+ * A leadership transfer names the next leader (the successor). If the controller elects a different
+ * replica, this broker attempts no transfer for this long. Otherwise two replicas could pass
+ * leadership back and forth without serving.
  */
 const transferBackoffMs = 60_000
 /** A successor that the controller has rejected for its hung disk is skipped for this long. */

@@ -15,9 +15,7 @@ const deferralAdvice: Readonly<Record<Exclude<Deferral, 'onlyCopy'> | 'noIntactC
   space:
     'its disk has no space for a second copy. Free up space or enlarge the volume, or stop the ' +
     "node and move the replica's folder to another disk.",
-  copyCheck:
-    'the other replicas have not yet verified their copies. That reads the whole log, and nodes ' +
-    'that run an earlier release must be upgraded first.',
+  copyCheck: 'the other replicas have not yet verified their copies. That reads the whole log.',
   lastCopy:
     'the other in-sync replicas are damaged too, so it may have the last good copy of some ' +
     'records. The replicas lead in turn. Run trimaran verify to list the bad ranges, and add a ' +

@@ -1,8 +1,7 @@
 /**
  * Replicas compact independently, so one may have a value whose tombstone another has removed.
  * Joining their uploads would bring that key back. Unless the metadata shows that a topic was never
- * compacted, its replicas therefore compare their sizes before the first upload. Followers always
- * report theirs, because a leader of an earlier release does not know that flag.
+ * compacted, its replicas therefore compare their sizes before the first upload.
  */
 import { type BrokerId, ClusterError, type Offset } from '@trimaran/common'
 import type { PartitionLog } from '@trimaran/log'
@@ -12,11 +11,11 @@ import type { FullDisks } from '../disks/full-disks.ts'
 import type { ReplicaProgress } from '../leader/replica-progress.ts'
 import type { Partition } from '../partition.ts'
 
-/** Followers report within a second, except those of releases before 0.5.0, which never do. */
+/** A follower that is fetching reports within a second. */
 const reportTimeoutMs = 10_000
 /** An out-of-sync follower that has not fetched by then is probably offline. */
 const firstFetchTimeoutMs = 1_000
-/** A single upload of more than this is costly enough to wait for a restart or an upgrade. */
+/** A single upload of more than this is costly enough to wait for a restart. */
 const largeLogBytes = 1024 ** 3
 const largeLogTimeoutMs = 600_000
 
@@ -125,7 +124,7 @@ export class ReplicaComparison {
         topic,
         partition,
         replica: brokerId,
-        hint: 'start or upgrade it; after ten minutes, all records are uploaded as one segment',
+        hint: 'start it; after ten minutes, all records are uploaded as one segment',
       })
     this.#hasLoggedWait = true
     return waitedMs < largeLogTimeoutMs

@@ -63,14 +63,13 @@ function nodeSnapshot(
   const corrupt = status?.partitions.filter(({ local }) => local?.missingCount !== undefined)
   const fullPaths = new Set(status?.logDirs?.filter(isLogDirFull).map(({ path }) => path))
   const inFullDirs = status?.partitions.filter(({ logDir = '' }) => fullPaths.has(logDir))
-  const isOlderRelease = status !== null && status.diskState === undefined
   return {
     id,
     host: null,
     rack: registration?.rack ?? null,
     // Whether the node responds; null if that is unknown.
     isResponsive: observed === undefined ? null : status !== null,
-    unchecked: isOlderRelease ? 'unsupported' : observed?.hasJournal ? null : 'journalUnavailable',
+    unchecked: observed?.hasJournal ? null : 'journalUnavailable',
     hasController: status === null || knowsQuorumLeader(status.quorum.role),
     isFenced: registration?.fenced ?? status?.broker != null,
     hasFullDisk: (status?.diskState ?? 'hasRoom') !== 'hasRoom',

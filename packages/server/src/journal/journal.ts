@@ -30,7 +30,7 @@ import { toClusterEvent, RecentEvents } from './recent-events.ts'
 export interface StartRecord {
   readonly version: string
   readonly settings: Readonly<Record<string, string>>
-  /** The keys of `settings` that the node derived. Releases up to 0.7.0 do not record them. */
+  /** The keys of `settings` that the node derived. Releases before 0.7.0 did not store them. */
   readonly derivedKeys?: readonly string[]
 }
 

@@ -9,9 +9,6 @@ interface SessionReport {
   readonly knownNodes: readonly NodeId[] | null
 }
 
-/** Voters of earlier releases record no requests. */
-const emptyReport: SessionReport = { requestedBy: [], knownNodes: null }
-
 interface FullSessionPorts {
   readonly nodeId: NodeId
   readonly clock: Clock
@@ -19,7 +16,7 @@ interface FullSessionPorts {
   readonly voterIds: () => readonly NodeId[]
   /** False if no broker takes a lease, so that none can need a full session. */
   readonly isEnabled: () => boolean
-  readonly requestReport: (voter: NodeId) => Promise<SessionReport | null>
+  readonly requestReport: (voter: NodeId) => Promise<SessionReport>
   /** Called when a new controller has the reports of a majority. */
   readonly onReported: () => void
 }
@@ -125,16 +122,11 @@ export class FullSessions {
     try {
       const report = await requestReport(voter)
       if (!isWaiting()) return
-      reports.set(voter, report ?? emptyReport)
-      this.#inherited.set(voter, report?.requestedBy ?? [])
+      reports.set(voter, report)
+      this.#inherited.set(voter, report.requestedBy)
     } catch (error) {
       if (!(error instanceof ClusterError)) throw error
-      if (error.code === 'NOT_CONTROLLER') reports.set(voter, emptyReport)
-      else
-        clock.wakeAt(
-          clock.monotonicMs() + retryIntervalMs,
-          () => void this.#collect(voter, reports),
-        )
+      clock.wakeAt(clock.monotonicMs() + retryIntervalMs, () => void this.#collect(voter, reports))
     }
     if (!isWaiting() || reports.size <= voterIds().length / 2) return
     this.#hasMajority = true

@@ -115,8 +115,8 @@ export class PeerMonitor {
       onSessionRequest: isNeeded => this.fullSessions.onRequest(options.config.nodeId, isNeeded),
       reconnectMs: voters =>
         Math.max(0, ...voters.map(({ nodeId }) => dialTimeoutMs(this.roundTripMs(nodeId)))),
-      // Any voter can become the controller. Those of earlier releases report fast fencing only in
-      // heartbeat responses, and one that has not connected yet may be configured like this node.
+      // Any voter can become the controller. The active one reports fast fencing in heartbeat
+      // responses too, and one that has not connected yet may be configured like this node.
       isFastFencingEnabled: voters =>
         isFast ||
         node.broker?.usesFastFailureDetection === true ||
@@ -134,7 +134,8 @@ export class PeerMonitor {
           voter,
           this.fullSessions.isRequestedBy(options.config.nodeId),
         )
-        return view.fullSessions ?? null
+        if (view.fullSessions) return view.fullSessions
+        throw new ClusterError('RPC_INVALID', `node ${voter} sent no session report`)
       },
       onReported: () => node.controller?.fenceUnreachable(),
     })
@@ -279,10 +280,7 @@ export class PeerMonitor {
     })
   }
 
-  /**
-   * Checks that a peer is alive. It sends `describeQuorum` because every release responds to that
-   * request, and even an error response shows that the peer is alive.
-   */
+  /** Checks that a peer is alive, which even an error response shows. */
   #probe(nodeId: NodeId): void {
     this.#rpc
       .request(nodeId, 'describeQuorum', { isLocal: false }, probeTimeoutMs)

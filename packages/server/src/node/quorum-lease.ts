@@ -38,8 +38,7 @@ export interface QuorumLeaseOptions {
 interface Round {
   readonly sentMs: number
   readonly voters: readonly NodeId[]
-  /** Voters of earlier releases report only that they are not the controller. */
-  readonly views: Map<NodeId, QuorumView | 'notController'>
+  readonly views: Map<NodeId, QuorumView>
 }
 
 /**
@@ -228,9 +227,8 @@ export class QuorumLease implements LeaderLease {
       round.views.set(voter, view)
       if (view.leaderId >= 0) this.#onControllerReached()
     } catch (error) {
+      // The next round retries.
       if (!(error instanceof ClusterError)) throw error
-      // After any other error, the next round retries.
-      if (error.code === 'NOT_CONTROLLER') round.views.set(voter, 'notController')
     }
     this.#pendingByVoter.set(voter, (this.#pendingByVoter.get(voter) ?? 1) - 1)
     this.#confirm()
@@ -264,10 +262,9 @@ export class QuorumLease implements LeaderLease {
 /** Returns the log end of the controller that a majority follows, or Infinity if there is none. */
 function readIndexOf({ voters, views }: Round): Offset {
   for (const [nodeId, leader] of views) {
-    if (leader === 'notController' || leader.leaderId !== nodeId) continue
+    if (leader.leaderId !== nodeId) continue
     const supporters = voters.filter(voter => {
       const view = views.get(voter)
-      if (view === 'notController') return true
       return view?.leaderId === nodeId && view.leaderEpoch === leader.leaderEpoch
     })
     if (supporters.length <= voters.length / 2) continue

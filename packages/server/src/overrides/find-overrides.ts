@@ -32,7 +32,7 @@ export interface OverrideSources {
   readonly properties: ReadonlyMap<string, string>
   readonly initialSecurity?: InitialSecurity | undefined
   readonly image: Image
-  /** Null if this node is the active controller. Release 0.3.0 reports no settings. */
+  /** Null if this node is the active controller. */
   readonly controller: { readonly nodeId: NodeId; readonly settings: ControllerSettings } | null
 }
 

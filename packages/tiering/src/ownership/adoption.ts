@@ -16,7 +16,6 @@ import {
   type RemoteLog,
   type Tier,
 } from '@trimaran/metadata'
-import { errorCodes } from '@trimaran/protocol'
 import { findSchemaBackups } from '../backup/schema-backups.ts'
 import type { TierContext } from '../context.ts'
 import { parseKey } from '../format/keys.ts'
@@ -84,13 +83,7 @@ async function recordAdoption(
   const records = encodeRecords(adoptionRecords(context.image(), inheritedIds, schemasTierId))
   const request = { ...brokerIdentity(context), tierId: tier.id, records, topics: [] }
   const outcome = await context.controller.request('restoreMetadata', request)
-  // A controller before 0.6.0 rejects these records, which must not keep the partitions offline.
-  if (outcome.errorCode !== errorCodes.INVALID_REQUEST)
-    return requireAccepted(outcome, 'record the adoption')
-  context.logEvent('warn', 'later schemas in the bucket will not be loaded', {
-    reason: outcome.errorMessage,
-    hint: 'upgrade the controller before a quorum recovery',
-  })
+  requireAccepted(outcome, 'record the adoption')
 }
 
 /**

@@ -126,7 +126,7 @@ export class ManifestUpdate {
     if (base.manifestKey !== null && startOffset < base.endOffset) {
       const previous = await readManifest(store, base.manifestKey)
       discardedSequence = previous.discardedSequence
-      // A controller of a release before 0.5.0 does not store it.
+      // The metadata that a release before 0.5.0 stored lacks this offset.
       compactedEndOffset = Math.max(compactedEndOffset, previous.log.compactedEndOffset)
       list = await dropSegmentsBelow(writer, previous, startOffset)
     }

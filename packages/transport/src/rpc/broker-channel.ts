@@ -70,7 +70,7 @@ export class PeerBrokerChannel
 
   fetch(leader: BrokerId, request: ReplicaFetchRequest): Promise<ReplicaFetchResponse> {
     // A pipelined fetch starts its long poll when the leader has responded to the previous one.
-    const previous = (request.pipeline?.depth ?? 1) > 1 ? this.#lastFetches.get(leader) : undefined
+    const previous = request.pipeline.depth > 1 ? this.#lastFetches.get(leader) : undefined
     const timeoutMs = request.maxWaitMs + fetchMarginMs
     const response = this.#rpc.request(leader, 'replicaFetch', request, timeoutMs, previous)
     this.#lastFetches.set(leader, response)

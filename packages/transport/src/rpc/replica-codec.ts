@@ -72,14 +72,12 @@ const request: FieldsOf<ReplicaFetchRequest> = {
   diskState: enumField(10, diskStates),
   fullLogDirs: list(11, { index: int(1), state: enumField(2, diskStates) }),
   leaderIncarnationId: nullable(text(12)),
-  pipeline: nullable(
-    message(13, {
-      depth: int(1),
-      responseCount: int(2),
-      freeBytes: int(3),
-      paused: list(4, { topicId: text(1), partition: int(2) }),
-    }),
-  ),
+  pipeline: message(13, {
+    depth: int(1),
+    responseCount: int(2),
+    freeBytes: int(3),
+    paused: list(4, { topicId: text(1), partition: int(2) }),
+  }),
   machineId: nullable(text(14)),
 }
 

@@ -8,7 +8,6 @@ import {
   securityFormatVersion,
   parseAuthorizerSettings,
   standardAuthorizer,
-  subnetAclsFormatVersion,
 } from '@trimaran/metadata'
 import { errorCodes, hasSubnet } from '@trimaran/protocol'
 import { isLockedDown } from '@trimaran/quorum-recovery/recovery-lockdown'
@@ -64,10 +63,7 @@ export async function offerInitialSecurity(
 
 const upgradeRetryMs = 5000
 
-/**
- * With subnets, this waits until all nodes support them. A controller of an earlier release would
- * store them without effect, and the initial ACLs are recorded only once.
- */
+/** With subnets, this waits until the cluster can adopt the metadata format that they need. */
 async function record(
   { controllerChannel }: RunningNode,
   offer: InitialSecurity,
@@ -76,17 +72,11 @@ async function record(
   const send = () => controllerChannel.request('recordInitialSecurity', offer)
   if (!offer.acls.some(hasSubnet)) return send()
   for (let attempt = 0; ; attempt++) {
-    const { voters, leaderId } = await controllerChannel.request('describeQuorum', {
-      isLocal: false,
-    })
-    const isOlder = voters.some(
-      each => each.nodeId === leaderId && each.formatVersion < subnetAclsFormatVersion,
-    )
-    const outcome = isOlder ? null : await send()
-    if (outcome !== null && outcome.errorCode !== errorCodes.UNSUPPORTED_VERSION) return outcome
+    const outcome = await send()
+    if (outcome.errorCode !== errorCodes.UNSUPPORTED_VERSION) return outcome
     if (attempt === 0)
       logEvent('warn', 'initial users and ACLs are waiting for support of subnets', {
-        reason: outcome?.errorMessage ?? 'The active controller runs an earlier release.',
+        reason: outcome.errorMessage,
       })
     await sleep(upgradeRetryMs, undefined, { ref: false })
   }

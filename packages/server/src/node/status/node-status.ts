@@ -52,8 +52,8 @@ export interface NodeStatus {
   readonly metadataOffset: Offset
   /** Age of the oldest pending operation in the first log directory; 0 if there is none. */
   readonly diskWaitMs: number
-  /** The best state of any log directory. Older nodes do not report it. */
-  readonly diskState?: DiskState
+  /** The best state of any log directory. */
+  readonly diskState: DiskState
   /** Absent on a node with one log directory. */
   readonly logDirs?: readonly LogDirStatus[]
   /** The status of tiered storage. Absent while that is disabled. */
@@ -66,8 +66,8 @@ export interface NodeStatus {
   readonly warnings: readonly string[]
   /** The peers that have been unreachable for several seconds, and why. */
   readonly unreachable: readonly UnreachablePeer[]
-  /** The result of `/readyz`. Nodes of release 0.1.0 do not report it. */
-  readonly readiness?: { readonly isReady: boolean; readonly waitsFor: readonly string[] }
+  /** The result of `/readyz`. */
+  readonly readiness: { readonly isReady: boolean; readonly waitsFor: readonly string[] }
   readonly quorum: {
     /**
      * Identifies the bootstrap or recovery that this quorum descends from; null until the node has
@@ -87,10 +87,10 @@ export interface NodeStatus {
     readonly epoch: number
     readonly fenced: boolean
     readonly replication: ReplicationStatus
-    /** The partitions that would go offline in a clean stop. Absent before release 0.7.0. */
-    readonly lastCopyCount?: number
-    /** The names of the first ten. Absent up to release 0.7.0. */
-    readonly lastCopyPartitions?: readonly string[]
+    /** The partitions that would go offline in a clean stop. */
+    readonly lastCopyCount: number
+    /** The names of the first ten. */
+    readonly lastCopyPartitions: readonly string[]
   } | null
   readonly brokers: readonly {
     readonly id: BrokerId
@@ -103,9 +103,9 @@ export interface NodeStatus {
   readonly partitions: readonly PartitionStatus[]
   /** The quarantined logs (`…-stray` directories) in this node's data directory. */
   readonly strays: readonly StrayStatus[]
-  /** The partitions on which fetch or produce requests keep failing. Older nodes omit it. */
-  readonly stalledPartitions?: readonly StalledPartition[]
-  readonly deadLetterStalls?: readonly DeadLetterStall[]
+  /** The partitions on which fetch or produce requests keep failing. */
+  readonly stalledPartitions: readonly StalledPartition[]
+  readonly deadLetterStalls: readonly DeadLetterStall[]
   /** Only nodes of release 0.7.0 drop dead letters, and report that here. */
   readonly deadLetterDrops?: readonly DeadLetterDrop[]
   /** The mirrors with an unfinished promotion or return. Absent if there are none. */
