@@ -71,7 +71,9 @@ const rejectionPattern = /(?:^|; )refused: (.+)/s
 
 export const isRejection = (error: string): boolean => rejectionPattern.test(error)
 
-/** True if one of the nodes is too old for the other. The text is the transport's, and is frozen. */
+/**
+ * True if one of the nodes is too old for the other. The text is the transport's, and is frozen.
+ */
 export const isOlderRelease = (error: string): boolean => error.includes('runs a release before')
 
 /** True if a dial reached the wrong node, which says nothing about the intended one. */

@@ -158,8 +158,8 @@ export interface ReplicaFetchResult {
    * started before. The offsets from here to its actual log start offset are its "missing prefix".
    *
    * With a divergence or OFFSET_OUT_OF_RANGE, this field is set whenever there is a missing prefix.
-   * Any other result puts that earlier offset in `logStartOffset`, so that followers keep their copies
-   * of those records, and sets this field only if the follower has some of them.
+   * Any other result puts that earlier offset in `logStartOffset`, so that followers keep their
+   * copies of those records, and sets this field only if the follower has some of them.
    */
   readonly missingFromOffset: Offset | null
   /** The end of the missing prefix, if `logStartOffset` is its start. */

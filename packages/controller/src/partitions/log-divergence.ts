@@ -6,7 +6,8 @@ import type { ReplicaLog } from './replica-reports.ts'
 
 /**
  * Bounds the leader epoch of the record at `offset`. A report omits the epochs of deleted records
- * and all but the most recent ones, and that of a corrupt log has only the epoch of the last record.
+ * and all but the most recent ones, and that of a corrupt log has only the epoch of the last
+ * record.
  */
 function epochBounds(log: ReplicaLog, offset: Offset): { min: LeaderEpoch; max: LeaderEpoch } {
   const { epochStarts, latestEpoch, logEndOffset } = log

@@ -12,8 +12,8 @@ type RepeatHello = (to: NodeId, linkedPeers: readonly PeerAddress[]) => void
  * A relocated node (one whose data was written at another address) cannot rely on the addresses in
  * its metadata, and its bootstrap servers may lead to only one peer. Each newly connected peer is
  * therefore sent the addresses of the other connected peers. A relocated node also announces each
- * later link, and every node announces a change of its `AddressState`. Nothing is sent to peers that
- * store nothing on disk.
+ * later link, and every node announces a change of its `AddressState`. Nothing is sent to peers
+ * that store nothing on disk.
  */
 export class AddressGossip {
   readonly #guard: RestoredCopyGuard

@@ -64,8 +64,6 @@ function requiredScope(envelope: Envelope, direction: Direction): RequiredScope 
     case 'hello':
     case 'failure':
       return 'any'
-    case 'chunk':
-      return null
   }
 }
 

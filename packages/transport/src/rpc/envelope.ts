@@ -75,8 +75,8 @@ export interface PeerRequests extends ControllerRequests, BrokerRequests {
 export type PeerRequestKind = keyof PeerRequests
 
 /**
- * The first message on a stream, in both directions. A peer with the wrong cluster id or node id, or
- * with a release that is too old, is rejected.
+ * The first message on a stream, in both directions. A peer with the wrong cluster id or node id,
+ * or with a release that is too old, is rejected.
  */
 const hello = {
   clusterId: text(1),

@@ -196,7 +196,6 @@ export class PeerRpc {
       }
       case 'hello':
       case 'quorum':
-      case 'chunk':
         return
       default:
         envelope satisfies never
