@@ -187,6 +187,14 @@ describe('OAUTHBEARER', () => {
     expect(proxy.requests[0].headers['user-agent']).toMatch(/^trimaran\//)
   })
 
+  test('a token request that the proxy rejects is not sent directly', async () => {
+    const { url, requests } = await provider(() => [200, { access_token: 't' }])
+    useProxySettings({ HTTP_PROXY: `127.0.0.1:${(await startMockProxy({ status: 403 })).port}` })
+    const login = await bearerOf({ [urlKey]: url, 'sasl.jaas.config': secret })
+    await expect(firstMessage(login)).rejects.toThrow(/set by HTTP_PROXY.*127.0.0.1 to NO_PROXY/)
+    expect(requests).toEqual([])
+  })
+
   test("the provider's certificate is verified, and librdkafka's keys are read", async () => {
     const authority = createCertificateAuthority()
     const { key, certificate } = issueCertificate(authority, { subject: 'a', hosts: ['127.0.0.1'] })

@@ -255,14 +255,13 @@ test("keys are loaded through Java's proxy", async () => {
   expect((await verify(signed())).user).toBe('alice')
 })
 
-test('a provider that the proxy rejects is reached directly, with one warning', async () => {
-  useProxySettings({ HTTPS_PROXY: `127.0.0.1:${(await startMockProxy({ status: 403 })).port}` })
+test.each(['https', 'http'])('an %s provider that the proxy rejects is not used', async scheme => {
+  useProxySettings({ ALL_PROXY: `127.0.0.1:${(await startMockProxy({ status: 403 })).port}` })
   const provider = await startProvider()
-  const { verify, log } = await open(provider.url, {}, trusting)
-  expect((await verify(signed())).user).toBe('alice')
-  provider.body = keySet('newer')
-  expect((await verify(signed({}, 'newer'))).user).toBe('alice')
-  expect(log).toMatchObject([{ hint: 'add 127.0.0.1 to NO_PROXY' }])
+  const { verify, log } = await open(provider.url.replace('https', scheme), {}, trusting)
+  await expect(verify(signed())).rejects.toThrow('cannot be read')
+  const reason = expect.stringMatching(/set by ALL_PROXY.*add 127.0.0.1 to NO_PROXY/)
+  expect([log, provider.requestCount]).toMatchObject([[{ reason }], 0])
 })
 
 test('where unsigned tokens are accepted, they need an expiry and the required scopes', async () => {

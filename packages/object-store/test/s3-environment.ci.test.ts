@@ -108,7 +108,7 @@ describe.each(['http', 'https'])('an %s endpoint', scheme => {
     vi.stubEnv(`${scheme}_proxy`, 'socks5://me:SECRET@127.0.0.1')
     messages.push(await failure())
     expect(messages).toEqual(
-      [/407.*password/, /proxy 127.*ECONNREFUSED/, /_PROXY must be/].map(each =>
+      [/407.*password/, /proxy 127.*ECONNREFUSED/, /_proxy must be/i].map(each =>
         expect.stringMatching(each),
       ),
     )
@@ -135,9 +135,12 @@ describe.each(['http', 'https'])('with only Java proxy properties, an %s endpoin
     expect(String((await execute(get)).bytes)).toBe('value')
   })
 
-  test('that the proxy rejects is still reached directly', async () => {
-    useJavaProxy(await startMockProxy({ status: 403 }))
-    expect(await (await startS3(scheme)).execute(get)).toBeNull()
+  // A proxy that cannot resolve a Compose service name responds with 503.
+  test.each([403, 503])('is not reached directly if the proxy responds with %i', async status => {
+    useJavaProxy(await startMockProxy({ status }))
+    const { execute, mock } = await startS3(scheme)
+    expect((await execute(get)).message).toMatch(/proxyHost.*add 127.0.0.1 to http.nonProxyHosts/)
+    expect(mock.requests).toEqual([])
   })
 })
 

@@ -124,9 +124,10 @@ async function send(
   const path = url.pathname.replace(/\/$/, '') + request.url
   try {
     const outgoing = { url, method: request.method, path, headers, body: request.body, signal }
-    const { status, text, isForwarded } = await client.fetchText(outgoing, responseBytesMax)
+    const { status, text, proxy } = await client.fetchText(outgoing, responseBytesMax)
     // The proxy's rejection of an internal registry that is down must not prevent a failover.
-    if (isForwarded && status >= 300 && !text.includes('"error_code"')) throw proxyErrorPage(status)
+    if (proxy !== null && status >= 300 && !text.includes('"error_code"'))
+      throw proxyErrorPage(proxy, status)
     return { status, body: text }
   } catch (error) {
     if (error instanceof ResponseTooLargeError) {

@@ -52,13 +52,14 @@ test('reaches a registry through the proxy, and fails over if the proxy rejects 
   const { port } = server.address() as AddressInfo
   const urls = [useUnresolvableHost(), '127.0.0.1'].map(host => `http://${host}:${port}/ok`)
   const subjectsThrough = async (options: object, candidates: string[]) => {
-    useProxySettings({ HTTP_PROXY: `127.0.0.1:${(await startMockProxy(options)).port}` })
+    const HTTP_PROXY = `127.0.0.1:${(await startMockProxy(options)).port}`
+    useProxySettings({ HTTP_PROXY, NO_PROXY: '127.0.0.1' })
     return new RegistryClient(httpTransport(candidates)).subjects()
   }
   expect(await subjectsThrough({ redirectToPort: port }, urls.slice(0, 1))).toEqual(['a'])
   expect(await subjectsThrough({ status: 403 }, urls)).toEqual(['a'])
   await expect(subjectsThrough({ status: 403 }, urls.slice(0, 1))).rejects.toThrow(
-    /unreachable .*proxy got HTTP 403/,
+    /unreachable .*HTTP 403.*set by HTTP_PROXY.*add behind-proxy.test to NO_PROXY/,
   )
 })
 

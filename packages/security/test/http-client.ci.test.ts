@@ -4,7 +4,7 @@ import http from 'node:http'
 import https from 'node:https'
 import { text } from 'node:stream/consumers'
 import { setImmediate as nextTurn } from 'node:timers/promises'
-import { promisify } from 'node:util'
+import { inspect, promisify } from 'node:util'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { productVersion } from '@trimaran/common/tool'
 import {
@@ -14,7 +14,7 @@ import {
 } from '@trimaran/test-support/mock-proxy'
 import { allocatePorts } from '@trimaran/test-support/ports'
 import { HttpClient } from '../src/http-client/http-client.ts'
-import { ProxyAgent } from '../src/http-client/proxy-agent.ts'
+import { proxyErrorPage } from '../src/http-client/http-errors.ts'
 import { createCertificateAuthority, issueCertificate } from '../src/test-certificates.ts'
 
 const authority = createCertificateAuthority()
@@ -107,38 +107,56 @@ describe.each(['http', 'https'])('an %s request', scheme => {
     })
   })
 
-  test.each([{ status: 403 }, { status: 407 }, { status: 503 }, 'closed', 'socks'])(
-    'reaches an internal server once if the proxy cannot (%j)',
-    async fault => {
-      const server = await startServer(scheme)
-      const port =
-        typeof fault === 'string' ? await allocatePorts() : (await startMockProxy(fault)).port
-      useProxySettings({
-        ALL_PROXY: `${fault === 'socks' ? 'socks5' : 'http'}://me:SECRET@127.0.0.1:${port}`,
-      })
-      const bypasses = []
-      const onProxyBypassed = (...texts) => bypasses.push(texts.join('; '))
-      expect(await post(server.url, { onProxyBypassed })).toEqual(echoed)
-      expect(server.requests).toHaveLength(1)
-      expect(server.requests[0].headers).not.toHaveProperty('proxy-authorization')
-      const expected = expect.stringContaining('add 127.0.0.1 to NO_PROXY')
-      expect(bypasses).toEqual(scheme === 'https' ? [expected] : [])
-      expect(bypasses.join()).not.toContain('SECRET')
-    },
-  )
+  test.each([
+    [{ status: 403 }, /HTTP 403.*add 127.0.0.1 to NO_PROXY/],
+    [{ status: 407 }, /HTTP 407.*password in ALL_PROXY/],
+    [{ status: 503 }, /HTTP 503.*add 127.0.0.1 to NO_PROXY/],
+    ['closed', /ECONNREFUSED.*add 127.0.0.1 to NO_PROXY/],
+    ['socks', /ALL_PROXY must be/],
+  ])('does not bypass a proxy that fails (%j), and names it', async (fault, expected) => {
+    const server = await startServer(scheme)
+    const port =
+      typeof fault === 'string' ? await allocatePorts() : (await startMockProxy(fault)).port
+    useProxySettings({
+      ALL_PROXY: `${fault === 'socks' ? 'socks5' : 'http'}://me:SECRET@127.0.0.1:${port}`,
+    })
+    const outcome = await post(server.url).catch(error => error)
+    expect(server.requests).toEqual([])
+    const error = outcome.proxy ? proxyErrorPage(outcome.proxy, outcome.status) : outcome
+    expect(error.message).toMatch(expected)
+    expect(error.message.includes(`127.0.0.1:${port} (set by ALL_PROXY)`)).toBe(fault !== 'socks')
+    expect(inspect(outcome, { depth: null })).not.toContain('SECRET')
+  })
 
-  test('names the proxy, but not its password, if no route works', async () => {
-    const url = await closedUrl(scheme)
-    const failure = () => post(url).catch(error => error.message)
-    await useProxy({ status: 407 })
-    const messages = [await failure()]
-    useProxySettings({ ALL_PROXY: `me:SECRET@127.0.0.1:${await allocatePorts()}` })
-    messages.push(await failure())
-    useProxySettings({ ALL_PROXY: 'socks5://me:SECRET@127.0.0.1' })
-    messages.push(await failure())
-    const patterns = [/407.*password/, /direct.*proxy 127.*ECONNREFUSED/, /direct.*_PROXY must be/]
-    expect(messages).toEqual(patterns.map(each => expect.stringMatching(each)))
-    expect(messages.join()).not.toContain('SECRET')
+  test('uses the proxy although the server can be reached directly', async () => {
+    const server = await startServer(scheme)
+    const { requests } = await useProxy({ redirectToPort: server.port })
+    expect([await post(server.url), requests.length]).toEqual([echoed, 1])
+  })
+
+  test('reaches a loopback server directly if the proxy is on another host', async () => {
+    const server = await startServer(scheme)
+    useProxySettings({ ALL_PROXY: `${useUnresolvableHost()}:3128` })
+    expect(await post(server.url)).toEqual(echoed)
+  })
+
+  // Docker gives containers both spellings of each variable, and the lowercase one applies.
+  test('succeeds after following the advice of its error', async () => {
+    const server = await startServer(scheme)
+    const all_proxy = `me:SECRET@127.0.0.1:${await allocatePorts()}`
+    const variables = { all_proxy, ALL_PROXY: all_proxy, no_proxy: 'a.test', NO_PROXY: 'a.test' }
+    useProxySettings(variables)
+    const { message } = await post(server.url).catch(error => error)
+    const [, host, name] = /add (\S+) to (\w+)/.exec(message)
+    useProxySettings({ ...variables, [name]: `a.test,${host}` })
+    expect(await post(server.url)).toEqual(echoed)
+    expect(server.requests[0].headers).not.toHaveProperty('proxy-authorization')
+  })
+
+  test('names a proxy that closes the connection', async () => {
+    const proxy = await startServer('http', request => request.socket.destroy())
+    useProxySettings({ ALL_PROXY: `127.0.0.1:${proxy.port}` })
+    await expect(post(await closedUrl(scheme))).rejects.toThrow(/set by ALL_PROXY.*NO_PROXY/)
   })
 
   test('with isDirect never uses the proxy', async () => {
@@ -150,60 +168,22 @@ describe.each(['http', 'https'])('an %s request', scheme => {
   })
 })
 
-test('plain HTTP is not shown to the proxy if the server can be reached directly', async () => {
-  const server = await startServer('http')
-  const { requests } = await useProxy({ redirectToPort: server.port })
-  expect([await post(server.url), requests]).toEqual([echoed, []])
-})
-
-test('plain HTTP is not sent to the proxy while the server refuses connections', async () => {
-  const { requests } = await useProxy({ redirectToPort: (await startServer('http')).port })
-  const url = `http://user:pass@127.0.0.1:${await allocatePorts()}/`
-  await expect(post(url)).rejects.toThrow('ECONNREFUSED')
-  expect(requests).toEqual([])
-})
-
-test('plain HTTP is not sent to the proxy for a host that was reached directly', async () => {
-  const { port } = await startServer('http')
-  const { requests } = await useProxy({ redirectToPort: port })
-  const get = lookup => {
-    const agent = new ProxyAgent('http', { lookup }, { timeoutMs: 2000 })
-    return once(http.get(`http://restarting.test:${port}/`, { agent }), 'response')
-  }
-  await get((_host, _options, done) =>
-    process.nextTick(done, null, [{ address: '127.0.0.1', family: 4 }]),
+test('a forwarded request that gets no response names the proxy', async () => {
+  const proxy = await startServer('http', () => {})
+  useProxySettings({ HTTP_PROXY: `127.0.0.1:${proxy.port}` })
+  await expect(post(await closedUrl('http'), { timeoutMs: 200 })).rejects.toThrow(
+    /set by HTTP_PROXY.*timeout.*add behind-proxy.test to NO_PROXY/,
   )
-  const failing = get((_host, _options, done) => process.nextTick(done, new Error('not found')))
-  await expect(failing).rejects.toThrow('not found')
-  expect(requests).toEqual([])
 })
 
-test.each([
-  ['not retried while the proxy works', {}, 1],
-  ['retried if the proxy cannot reach the server', { status: 503 }, 2],
-])('a direct route that timed out is %s', async (_, fault, lookupCount) => {
-  const { requests } = await useProxy({
-    redirectToPort: (await startServer('http')).port,
-    ...fault,
-  })
-  // The name is never resolved.
-  const lookup = vi.fn<() => void>()
-  const agent = new ProxyAgent('http', { lookup }, { timeoutMs: 2000 })
-  for (let count = 0; count < 2; count++) {
-    const [response] = await once(http.get('http://localhost:1/', { agent }), 'response')
-    await text(response)
-  }
-  expect([lookup.mock.calls.length, requests.length]).toEqual([lookupCount, 2])
-})
-
-test('HTTPS prefers the proxy, and the server does not get its credentials', async () => {
+test("an HTTPS server does not get the proxy's credentials", async () => {
   const server = await startServer('https')
   const { requests } = await useProxy({ redirectToPort: server.port })
   expect([await post(server.url), requests.length]).toEqual([echoed, 1])
   expect(server.requests[0].headers).not.toHaveProperty('proxy-authorization')
 })
 
-test('the certificate and the host name are verified on both routes, unless disabled', async () => {
+test('the certificate and the host name are verified in a tunnel, unless disabled', async () => {
   const server = await startServer('https', echo, ['other.test'])
   await useProxy({ redirectToPort: server.port })
   await expect(post(server.url)).rejects.toMatchObject({ code: 'ERR_TLS_CERT_ALTNAME_INVALID' })
@@ -213,31 +193,23 @@ test('the certificate and the host name are verified on both routes, unless disa
   expect(await post(await closedUrl('https'), { tls: { ...tls, ...anyHost } })).toEqual(echoed)
 })
 
-test('a proxy that intercepts TLS is bypassed before it sees the request', async () => {
+test('a proxy that intercepts TLS is named, and neither it nor the server gets the request', async () => {
   const interceptor = await startServer('https', echo, ['other.test'])
+  const server = await startServer('https')
   await useProxy({ redirectToPort: interceptor.port })
-  expect(await post((await startServer('https')).url)).toEqual(echoed)
-  expect(interceptor.requests).toEqual([])
+  await expect(post(server.url)).rejects.toThrow(/altnames.*set by HTTPS_PROXY.*NO_PROXY/)
+  expect([interceptor.requests, server.requests]).toEqual([[], []])
 })
 
-test('an unresponsive proxy is bypassed, or named if it is the only route', async () => {
+test('an unresponsive proxy is named, and not bypassed', async () => {
   const { requests } = await useProxy({ delayMs: 60_000 })
-  const [reachable, closed] = [(await startServer('https')).url, await closedUrl('https')]
+  const server = await startServer('https')
   useFakeTimeouts()
-  const postFor = async (url, elapsedMs) => {
-    const connectCount = requests.length
-    const outcome = post(url, { timeoutMs: 2000 }).catch(error => error.message)
-    while (requests.length === connectCount) await nextTurn()
-    vi.advanceTimersByTime(elapsedMs)
-    return outcome
-  }
-  expect(await postFor(reachable, 1000)).toEqual(echoed)
-  expect(await postFor(closed, 1999)).toMatch(/proxy.*timeout/)
-})
-
-test('a slow proxy is still used after the direct attempt has failed', async () => {
-  await useProxy({ redirectToPort: (await startServer('https')).port, delayMs: 2100 })
-  expect(await post(await closedUrl('https'))).toEqual(echoed)
+  const outcome = post(server.url, { timeoutMs: 2000 }).catch(error => error.message)
+  while (requests.length === 0) await nextTurn()
+  vi.advanceTimersByTime(1999)
+  expect(await outcome).toMatch(/proxy.*timeout/)
+  expect(server.requests).toEqual([])
 })
 
 test('cancelling a request closes its pending tunnel', async () => {
@@ -255,8 +227,6 @@ test('DEBUG=* prints no credentials', async () => {
   await useProxy({ redirectToPort: (await startServer('http')).port })
   const module = new URL('../src/http-client/http-client.ts', import.meta.url)
   const script = `const { HttpClient } = await import(${JSON.stringify(module)})
-    const { default: dns } = await import('node:dns')
-    dns.lookup = (...all) => process.nextTick(all.at(-1), new Error('not found'))
     const request = { url: '${await closedUrl('http')}', method: 'POST', body: 'form' }
     console.log((await new HttpClient({ timeoutMs: 10000 }).fetchText(request, 100)).text)`
   const env = { ...process.env, DEBUG: '*' }

@@ -131,12 +131,10 @@ async function post(endpoint: TokenEndpoint): Promise<HttpResponse> {
   return client.fetchText({ url, method: 'POST', headers, body: form.toString() }, responseBytesMax)
 }
 
-function parseTokenResponse(
-  name: string,
-  { status, text, isForwarded }: HttpResponse,
-): CachedToken {
+function parseTokenResponse(name: string, { status, text, proxy }: HttpResponse): CachedToken {
   const fields = parseJsonObject(text)
-  if (isForwarded && status >= 300 && fields['error'] === undefined) throw proxyErrorPage(status)
+  if (proxy !== null && status >= 300 && fields['error'] === undefined)
+    throw proxyErrorPage(proxy, status)
   if (status >= 500 || status === 429) throw new Error(`HTTP ${status}`)
   if (status >= 300) {
     // Omit `error_description`, which may quote the client secret.

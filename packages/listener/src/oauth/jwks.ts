@@ -2,7 +2,11 @@ import { createReadStream } from 'node:fs'
 import type { ConnectionOptions } from 'node:tls'
 import { backoffMs, type Clock, type LogEvent, configLimits } from '@trimaran/common'
 import { HttpClient, readText } from '@trimaran/security/http-client'
-import { describeHttpError, ResponseTooLargeError } from '@trimaran/security/http-errors'
+import {
+  describeHttpError,
+  proxyErrorPage,
+  ResponseTooLargeError,
+} from '@trimaran/security/http-errors'
 import { withJvmTrustStore } from '@trimaran/security/jvm-trust-store'
 import { configError, createSettingsLookup } from '@trimaran/security/settings'
 import type { JwksConfig } from '@trimaran/config/sasl-oauth'
@@ -34,7 +38,6 @@ export class Jwks {
   #loading: Promise<void> | null = null
   #failureCount = 0
   #lastFailure = ''
-  #hasReportedBypass = false
   #lastUnknownKeyRefreshMs = Number.NEGATIVE_INFINITY
   #cancelRefresh = (): void => {}
 
@@ -176,16 +179,11 @@ export class Jwks {
       timeoutMs: readTimeoutMs,
       // The stores are loaded for each request, so a corrected trust store needs no restart.
       tls: url.protocol === 'https:' ? await loadTlsOptions(this.#source) : undefined,
-      onProxyBypassed: (reason, hint) => {
-        if (this.#hasReportedBypass) return
-        this.#hasReportedBypass = true
-        const fields = { key: this.#source.key, reason, hint }
-        this.#logEvent('warn', 'OAUTHBEARER keys are fetched without the proxy', fields)
-      },
     })
-    return client.stream({ url, signal: this.#closed.signal }, response => {
+    return client.stream({ url, signal: this.#closed.signal }, (response, proxy) => {
       const { statusCode = 0 } = response
       if (statusCode === 200) return readText(response, documentBytesMax)
+      if (proxy !== null && statusCode >= 400) throw proxyErrorPage(proxy, statusCode)
       const hint =
         statusCode >= 300 && statusCode < 400
           ? 'redirects are not followed, so configure the final URL'

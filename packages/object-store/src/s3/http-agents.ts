@@ -6,19 +6,15 @@ import { idleTimeoutMs } from '@trimaran/security/http-client'
 import { ProxyAgent } from '@trimaran/security/proxy-agent'
 import { hasProxySetting } from '@trimaran/security/proxy-rules'
 
-/** Bulk transfers must not silently leave the proxy that these variables select. */
-const mandatorySources = ['HTTP_PROXY', 'HTTPS_PROXY']
-
 export function createAgents({ verifiesCertificate, attemptTimeoutMs }: S3StoreConfig) {
   const plain = { keepAlive: true, timeout: idleTimeoutMs }
   const secure = { ...plain, rejectUnauthorized: verifiesCertificate }
-  const routing = { timeoutMs: attemptTimeoutMs, mandatorySources }
   return {
     httpAgent: hasProxySetting(process.env, 'http')
-      ? new ProxyAgent('http', plain, routing)
+      ? new ProxyAgent('http', plain, attemptTimeoutMs)
       : new http.Agent(plain),
     httpsAgent: hasProxySetting(process.env, 'https')
-      ? new ProxyAgent('https', secure, routing)
+      ? new ProxyAgent('https', secure, attemptTimeoutMs)
       : new https.Agent(secure),
   }
 }

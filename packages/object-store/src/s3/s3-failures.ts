@@ -1,6 +1,7 @@
 import type { ObjectStoreFailure } from '@trimaran/common/object-store'
 import type { S3StoreConfig } from '@trimaran/config/object-store-config'
-import { proxyAuthenticationHint, ProxyError } from '@trimaran/security/http-errors'
+import { describeProxy, proxyAuthenticationHint, ProxyError } from '@trimaran/security/http-errors'
+import { findForwardingProxy } from '@trimaran/security/proxy-rules'
 
 /** `ifIdempotent` means that the request may have taken effect. */
 type Retry = 'never' | 'ifIdempotent' | 'always'
@@ -55,7 +56,7 @@ export const isKmsError = (error: unknown): boolean => / kms/i.test(signatureOf(
 type Rule = readonly [RegExp, ObjectStoreFailure, Retry, hint: string]
 
 const connectionRules: readonly Rule[] = [
-  [/^407/, 'misconfigured', 'never', proxyAuthenticationHint],
+  [/^407/, 'misconfigured', 'never', "check the proxy's user and password"],
   [
     /CERT|SELF_SIGNED|LEAF_SIGNATURE/,
     'misconfigured',
@@ -189,7 +190,18 @@ export function classifyFailure(error: unknown, config: S3StoreConfig): S3Failur
     deniedActionOf(error) === '' ? [] : `${deniedActionOf(error)} is denied`,
     /^[a-z\d-]{1,32}$/.test(region) && region !== config.region ? `the bucket is in ${region}` : [],
   ]
-  return new S3Failure(reason, `${code} (${details.flat().join(', ')}); ${hint}`, retry)
+  const advice = withProxyAdvice(hint, error, config)
+  return new S3Failure(reason, `${code} (${details.flat().join(', ')}); ${advice}`, retry)
+}
+
+/** With plain HTTP, a failure without a request ID may come from the proxy instead of the store. */
+function withProxyAdvice(hint: string, error: unknown, config: S3StoreConfig): string {
+  const url = URL.parse(config.endpoint ?? '')
+  if (url === null || (error as SdkError).$response?.headers?.['x-amz-request-id']) return hint
+  const proxy = findForwardingProxy(process.env, url)
+  if (proxy === null) return hint
+  if (statusOf(error) === 407) return proxyAuthenticationHint(proxy)
+  return `${hint}; the request went through ${describeProxy(proxy)}`
 }
 
 /** Classifies an error of the SDK's credential chain. No request has reached the store. */

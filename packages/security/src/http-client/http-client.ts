@@ -7,11 +7,12 @@ import type { ConnectionOptions } from 'node:tls'
 import { productVersion } from '@trimaran/common/tool'
 import {
   HttpTimeoutError,
-  proxyAuthenticationHint,
+  proxyConnectionFailed,
   ProxyError,
+  proxyErrorPage,
+  type ProxyRoute,
   ResponseTooLargeError,
 } from './http-errors.ts'
-import type { ProxyAgentOptions } from './proxy-agent.ts'
 import type { Scheme } from './proxy-rules.ts'
 
 export interface HttpClientOptions {
@@ -22,7 +23,6 @@ export interface HttpClientOptions {
   /** Ignores the proxy settings. For servers that Trimaran or its platform runs. */
   readonly isDirect?: boolean
   readonly keepAlive?: boolean
-  readonly onProxyBypassed?: ProxyAgentOptions['onProxyBypassed']
 }
 
 export interface HttpRequest {
@@ -41,8 +41,8 @@ export interface HttpRequest {
 export interface HttpResponse {
   readonly status: number
   readonly text: string
-  /** True if a proxy forwarded a plain HTTP request. The response may then be its error page. */
-  readonly isForwarded: boolean
+  /** The proxy that forwarded a plain HTTP request. The response may then be its error page. */
+  readonly proxy: ProxyRoute | null
 }
 
 export const userAgent = `trimaran/${productVersion}`
@@ -69,8 +69,8 @@ export class HttpClient {
 
   /** Returns the response, whatever its status. */
   fetchText(request: HttpRequest, responseBytesMax: number): Promise<HttpResponse> {
-    return this.stream(request, async (response, isForwarded) => ({
-      isForwarded,
+    return this.stream(request, async (response, proxy) => ({
+      proxy,
       status: response.statusCode ?? 0,
       text: await readText(response, responseBytesMax),
     }))
@@ -79,11 +79,14 @@ export class HttpClient {
   /** Passes the response to `read`, and discards what `read` leaves of the body. */
   async stream<T>(
     request: HttpRequest,
-    read: (response: IncomingMessage, isForwarded: boolean) => T | Promise<T>,
+    read: (response: IncomingMessage, proxy: ProxyRoute | null) => T | Promise<T>,
   ): Promise<T> {
     const url = new URL(request.url)
     const scheme = url.protocol === 'https:' ? 'https' : 'http'
     const agent = await (this.#agents[scheme] ??= createAgent(scheme, this.#options))
+    const proxy = this.#options.isDirect
+      ? null
+      : (await import('./proxy-rules.ts')).findForwardingProxy(process.env, url)
     request.signal?.throwIfAborted()
     const controller = new AbortController()
     const { signal } = controller
@@ -102,13 +105,13 @@ export class HttpClient {
       const options = { agent, method, path, headers, signal, connectSignal: signal }
       const outgoing = moduleFor(scheme).request(url, options)
       response = await send(outgoing, request)
-      // A request to a proxy has an absolute URL as its path.
-      const isForwarded = !outgoing.path.startsWith('/')
-      if (response.statusCode !== 407 || !isForwarded) return await read(response, isForwarded)
-      const problem = `the proxy rejected the request (HTTP 407); ${proxyAuthenticationHint}`
-      throw new ProxyError(problem, { isTransient: false })
+      if (proxy !== null && response.statusCode === 407) throw proxyErrorPage(proxy, 407)
+      return await read(response, proxy)
     } catch (error) {
-      throw signal.aborted ? signal.reason : error
+      const cause: unknown = signal.aborted ? signal.reason : error
+      const isExplained = cause instanceof ProxyError || request.signal?.aborted === true
+      if (proxy === null || response !== undefined || isExplained) throw cause
+      throw proxyConnectionFailed(proxy, cause)
     } finally {
       timeout.removeEventListener('abort', expire)
       request.signal?.removeEventListener('abort', cancel)
@@ -132,7 +135,7 @@ function send(outgoing: ClientRequest, { body, onConnect }: HttpRequest): Promis
 }
 
 async function createAgent(scheme: Scheme, options: HttpClientOptions): Promise<Agent> {
-  const { tls, keepAlive = false, isDirect, timeoutMs, onProxyBypassed } = options
+  const { tls, keepAlive = false, isDirect, timeoutMs } = options
   const agentOptions = {
     ...(scheme === 'https' && tls),
     ...(keepAlive && { keepAlive, timeout: idleTimeoutMs }),
@@ -140,7 +143,7 @@ async function createAgent(scheme: Scheme, options: HttpClientOptions): Promise<
   if (isDirect || !(await import('./proxy-rules.ts')).hasProxySetting(process.env, scheme))
     return new (moduleFor(scheme).Agent)(agentOptions)
   const { ProxyAgent } = await import('./proxy-agent.ts')
-  return new ProxyAgent(scheme, agentOptions, { timeoutMs, onProxyBypassed })
+  return new ProxyAgent(scheme, agentOptions, timeoutMs)
 }
 
 /** Reads a response body or a file as UTF-8. */

@@ -2,7 +2,7 @@
 import { BlockList, isIP } from 'node:net'
 import { parseSystemProperties } from '../jaas.ts'
 import { isLoopbackHost } from '../origin-checks.ts'
-import { ProxyError } from './http-errors.ts'
+import { ProxyError, type ProxyRoute } from './http-errors.ts'
 
 export type Scheme = 'http' | 'https'
 
@@ -13,17 +13,20 @@ export interface Destination {
   readonly port: number
 }
 
-/** `source` and `exclusions` are the names of settings, for messages. */
 export interface ProxySetting {
+  /** The name of the environment variable or Java property. */
   readonly source: string
-  readonly exclusions: 'NO_PROXY' | 'http.nonProxyHosts'
   /** Null if the setting is invalid. The URL may contain a password. */
   readonly url: URL | null
+  readonly route: ProxyRoute
 }
 
-interface Candidate extends ProxySetting {
+interface Candidate extends Omit<ProxySetting, 'route'> {
   /** The proxy's host, which even an invalid setting may have. */
   readonly host: string
+  /** The names of the related settings, for messages. */
+  readonly credentials: string
+  readonly exclusions: string
   excludes(destination: Destination): boolean
 }
 
@@ -41,16 +44,27 @@ export function findProxy(env: NodeJS.ProcessEnv, destination: Destination): Pro
   const canReach = ({ host }: Candidate): boolean =>
     !isLoopbackHost(destination.host) || isLoopbackHost(host)
   const applies = (each: Candidate): boolean => canReach(each) && !each.excludes(destination)
-  return listCandidates(env, destination.scheme).find(applies) ?? null
+  const candidate = listCandidates(env, destination.scheme).find(applies)
+  if (candidate === undefined) return null
+  const { source, url, credentials, exclusions } = candidate
+  const exclusion = `add ${destination.host} to ${exclusions}`
+  return { source, url, route: { name: `${url?.host} (set by ${source})`, credentials, exclusion } }
+}
+
+/** Returns the proxy that forwards a plain HTTP request. HTTPS uses a tunnel instead. */
+export function findForwardingProxy(env: NodeJS.ProcessEnv, url: URL): ProxyRoute | null {
+  if (url.protocol !== 'http:') return null
+  const [host, port] = [withoutBrackets(url.hostname), Number(url.port || 80)]
+  return findProxy(env, { scheme: 'http', host, port })?.route ?? null
 }
 
 /** The error does not quote the setting, which may contain a password. */
-export function invalidSetting({ source, exclusions }: ProxySetting): ProxyError {
-  const expected =
-    exclusions === 'NO_PROXY'
-      ? 'an http:// or https:// URL, with any password percent-encoded'
-      : 'a host name or an IP address, and its proxyPort a port number'
-  return new ProxyError(`${source} must be ${expected}`, { isTransient: false })
+export function invalidSetting({ source, route }: ProxySetting): ProxyError {
+  const expected = source.endsWith('proxyHost')
+    ? 'a host name or an IP address, and its proxyPort a port number'
+    : 'an http:// or https:// URL, with any password percent-encoded'
+  const message = `${source} must be ${expected}; correct it, or ${route.exclusion}`
+  return new ProxyError(message, { isTransient: false })
 }
 
 function listCandidates(env: NodeJS.ProcessEnv, scheme: Scheme): Candidate[] {
@@ -62,19 +76,23 @@ function listCandidates(env: NodeJS.ProcessEnv, scheme: Scheme): Candidate[] {
 
 function readVariable(env: NodeJS.ProcessEnv, prefix: Scheme | 'all'): Candidate | null {
   // As in curl, the lowercase name takes precedence.
-  const read = (name: string): string => (env[name.toLowerCase()] || env[name] || '').trim()
-  const source = `${prefix.toUpperCase()}_PROXY`
+  const spellingOf = (name: string): string =>
+    Object.keys(env).find(each => each === name.toLowerCase() && env[each]) ?? name
+  const read = (name: string): string => (env[name] ?? '').trim()
+  const source = spellingOf(`${prefix.toUpperCase()}_PROXY`)
+  const exclusions = spellingOf('NO_PROXY')
   const text = read(source)
   if (text === '') return null
   const url = URL.parse(text.includes('://') ? text : `http://${text}`)
   // With an unescaped `/`, `?` or `#`, the user name and password would be parsed as the address.
   const isWellFormed = url !== null && !(url.pathname + url.search + url.hash).includes('@')
-  const entries = read('NO_PROXY')
+  const entries = read(exclusions)
     .toLowerCase()
     .split(/[\s,]+/)
   return {
     source,
-    exclusions: 'NO_PROXY',
+    credentials: source,
+    exclusions,
     host: withoutBrackets(url?.hostname ?? ''),
     url: isWellFormed && ['http:', 'https:'].includes(url.protocol) ? url : null,
     excludes: destination => entries.some(entry => matchesNoProxy(entry, destination)),
@@ -101,7 +119,8 @@ function readJavaProperties(
   const listed = properties.get('http.nonProxyHosts')
   const patterns = listed === '' ? [] : `${listed ?? ''}|${defaultNonProxyHosts}`.split('|')
   return {
-    source: `${prefix}proxyHost`,
+    source: `the Java property ${prefix}proxyHost`,
+    credentials: `${prefix}proxyUser and ${prefix}proxyPassword`,
     exclusions: 'http.nonProxyHosts',
     host,
     url,
