@@ -321,16 +321,6 @@ export class Broker implements MetadataPublisher {
     return registered?.epoch === this.brokerEpoch && !registered.fenced
   }
 
-  /** @deprecated Use `cleanShutdownEpoch`. */
-  get cleanStopEpoch(): BrokerEpoch {
-    return this.cleanShutdownEpoch
-  }
-
-  /** @deprecated Use `isRegisteredAndUnfenced`. */
-  get isAdmitted(): boolean {
-    return this.isRegisteredAndUnfenced
-  }
-
   /**
    * True if the controller uses fast failure detection, and so may fence a broker before its
    * session times out.

@@ -17,8 +17,6 @@ export interface ControllerMetrics {
   readonly replicasToDeleteCount: number
   readonly replicasIneligibleToDeleteCount: number
   readonly pendingResponseCount: number
-  /** @deprecated Use `pendingResponseCount`. */
-  readonly pendingAnswerCount: number
 }
 
 export const metricsWhenInactive: ControllerMetrics = Object.freeze({
@@ -33,7 +31,6 @@ export const metricsWhenInactive: ControllerMetrics = Object.freeze({
   replicasToDeleteCount: 0,
   replicasIneligibleToDeleteCount: 0,
   pendingResponseCount: 0,
-  pendingAnswerCount: 0,
 })
 
 /**
@@ -65,6 +62,5 @@ export function computeControllerMetrics(
     replicasToDeleteCount,
     replicasIneligibleToDeleteCount,
     pendingResponseCount,
-    pendingAnswerCount: pendingResponseCount,
   }
 }

@@ -40,7 +40,7 @@ test('a response waits until its records are committed', async () => {
   const response = create(cluster)
   expect(await isSettled(response)).toBe(false)
   expect(cluster.controller.metrics.pendingResponseCount).toBe(1)
-  expect(cluster.controller.metrics.pendingAnswerCount).toBe(1)
+  expect(cluster.controller.metrics.pendingResponseCount).toBe(1)
   cluster.commit()
   expect(await response).toMatchObject({ topics: [{ errorCode: 0 }] })
 })
@@ -407,6 +407,5 @@ test('metrics count brokers, topics and partitions', async () => {
     replicasToDeleteCount: 2,
     replicasIneligibleToDeleteCount: 1,
     pendingResponseCount: 0,
-    pendingAnswerCount: 0,
   })
 })

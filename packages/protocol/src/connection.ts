@@ -88,8 +88,6 @@ export interface ConnectionContext {
    * for zero-copy transfer.
    */
   readonly acceptsFileRegions?: boolean
-  /** @deprecated The size of a Fetch response does not depend on the previous one. */
-  lastFetchRegionBytes?: number
   /** The connection's memory budget for fetched records. */
   readonly recordRoom?: RecordMemory | undefined
   readonly partialResponses?: PartialResponseMemory | undefined

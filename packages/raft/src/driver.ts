@@ -89,14 +89,6 @@ export interface RaftStatus {
   readonly lostVoters: readonly Voter[]
   /** All replicas, including the leader itself. Empty on other nodes. Times are monotonic. */
   readonly replicas: readonly ReplicaStatus[]
-  /** @deprecated Use `isBootstrapping`. */
-  readonly isFounding: boolean
-  /** @deprecated Use `hasContactedLeader`. */
-  readonly hasHeardLeader: boolean
-  /** @deprecated Use `withdrawalReason`. */
-  readonly asideBecause: Withdrawal | null
-  /** @deprecated Use `foreignPeers`. */
-  readonly strangers: ReadonlyMap<NodeId, HistoryName>
 }
 
 export interface ReplicaStatus {
@@ -316,10 +308,6 @@ export class RaftDriver {
       voters: q.voters.current,
       lostVoters: q.voters.currentSet.lost,
       replicas: this.#replicas(),
-      isFounding: isBootstrapping(q),
-      hasHeardLeader: q.hasContactedLeader,
-      asideBecause: q.withdrawal,
-      strangers: q.foreignPeers,
     }
   }
 
@@ -333,11 +321,6 @@ export class RaftDriver {
 
   get isWithdrawn(): boolean {
     return this.#raft.state.withdrawal !== null
-  }
-
-  /** @deprecated Use `isWithdrawn`. */
-  get standsAside(): boolean {
-    return this.isWithdrawn
   }
 
   /**

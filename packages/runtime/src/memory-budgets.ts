@@ -35,8 +35,6 @@ const ranges = {
   unwrittenBytes: { most: 16 * MiB, least: MiB },
   /** The log cleaner's dedupe buffer. */
   compactionKeyBytes: { most: 128 * MiB, least: 2 * MiB },
-  /** @deprecated A node does not use this budget. */
-  deadBytes: { most: 8 * MiB, least: 2 * MiB },
 } as const
 
 /** The resident memory of an idle node (110 MiB), plus heap growth under load. */
@@ -105,7 +103,6 @@ export function memoryBudgets(settings: Settings): MemoryBudgets {
     indexBytes: sizeOf('indexBytes'),
     unwrittenBytes: sizeOf('unwrittenBytes'),
     compactionKeyBytes: sizeOf('compactionKeyBytes'),
-    deadBytes: sizeOf('deadBytes'),
     frameBytes: Math.max(Math.floor(availableBytes / 4), 4 * MiB),
     garbageBytes: Math.max(Math.floor(brokerBytes / 6), 4 * MiB),
     // A heap of 25 MiB may grow by an eighth of the available memory.

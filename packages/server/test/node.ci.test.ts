@@ -2,8 +2,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises'
 import { expect, test } from 'vitest'
 import { AssertionError, concatBytes, type NodeId, Prng } from '@trimaran/common'
 import { SimClock } from '@trimaran/common/testing/sim-clock'
-import { SimDisk } from '@trimaran/log/testing'
-import { apis, encodeBatch, encodeRequest } from '@trimaran/protocol'
+import { apis, encodeRequest } from '@trimaran/protocol'
 import type { QuorumStore } from '@trimaran/raft'
 import { loadConfig } from '../../config/src/server-config.ts'
 import { ClosableConnectionContext } from '../../listener/src/kafka-connection.ts'
@@ -200,58 +199,4 @@ test('a shutdown in progress completes if the node halts', async () => {
   const stopped = world.node.shutdown()
   world.node.halt()
   await expect(Promise.race([stopped.then(() => 'ended'), world.run(500)])).resolves.toBe('ended')
-})
-
-/** Gives a disk and its files the method names of 0.1.0, and records which of them are called. */
-function spelledAsFormerly(diskOrFile, called) {
-  const present = key => String(key).replace(/Later$/, 'Async')
-  const wrap = result =>
-    result instanceof Promise ? result.then(wrap) : spelledAsFormerly(result, called)
-  return new Proxy(diskOrFile, {
-    has: (target, key) => !String(key).endsWith('Async') && present(key) in target,
-    get(target, key) {
-      const value = String(key).endsWith('Async') ? undefined : target[present(key)]
-      if (typeof value !== 'function') return value
-      return (...args) => {
-        called.add(key)
-        const result = value.apply(target, args)
-        return String(key).startsWith('open') ? wrap(result) : result
-      }
-    },
-  })
-}
-
-test('a node stores records on a disk that was written against 0.1.0', async () => {
-  const called = new Set()
-  const disk = spelledAsFormerly(new SimDisk({ random: new Prng(1) }), called)
-  const world = await new World({}, undefined, undefined, disk).started()
-  const topic = { name: 'a', partitionCount: 1, replicationFactor: 1, assignments: [], configs: [] }
-  void world.node.controllerChannel.request('createTopics', {
-    client: null,
-    validateOnly: false,
-    topics: [topic],
-  })
-  await world.run(100)
-  const records = encodeBatch({
-    records: [{ key: null, value: new Uint8Array(1), timestampMs: 0 }],
-  })
-  const request = encodeRequest(
-    apis.produce,
-    9,
-    { correlationId: 1, clientId: 'test' },
-    {
-      transactionalId: null,
-      acks: -1,
-      timeoutMs: 1000,
-      topicData: [{ name: 'a', partitionData: [{ index: 0, records }] }],
-    },
-  )
-  void world.node.handle(
-    new ClosableConnectionContext(1, 'PLAINTEXT', '127.0.0.1'),
-    concatBytes(request).subarray(4),
-  )
-  await world.run(100)
-  expect(world.fatal).toEqual([])
-  expect(world.node.status().partitions).toMatchObject([{ local: { highWatermark: 1 } }])
-  expect(called).toContain('appendLater')
 })

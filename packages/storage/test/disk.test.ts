@@ -10,7 +10,6 @@ import {
   SimDisk,
 } from '@trimaran/log/testing'
 import { DiskFaults, FaultyDisk } from '../src/faults/faulty-disk.ts'
-import { createServingDisk } from '../../server/src/node/legacy-disk.ts'
 import { GuardedDisk } from '../src/guarded-disk.ts'
 import { WriteBehindDisk } from '../src/write-behind/write-behind-disk.ts'
 import { MemoryDisk } from '../src/memory-disk.ts'
@@ -65,28 +64,6 @@ function writeBehind(disk: AsyncDisk): WriteBehindDisk {
 
 const guarded = disk => new GuardedDisk(writeBehind(disk), () => {})
 
-/**
- * Returns the disk as a user could have written it for 0.1.0: without the optional methods, and
- * with the old method names.
- */
-function released(diskOrFile, isAsync: boolean) {
-  const left = /^(pageCacheId|modifiedAtMs|modifiedAtMsAsync|volume|readFileAsync)$/
-  const required = /^(read|syncDirectory)Async$/
-  const wrap = file => (file instanceof Promise ? file.then(wrap) : released(file, isAsync))
-  const copy = {}
-  for (const key of Object.getOwnPropertyNames(Object.getPrototypeOf(diskOrFile))) {
-    if (left.test(key) || (!isAsync && key.endsWith('Async') && !required.test(key))) continue
-    const call = (...args) =>
-      (key.startsWith('open') ? wrap : same => same)(diskOrFile[key](...args))
-    const get = () => (typeof diskOrFile[key] === 'function' ? call : diskOrFile[key])
-    Object.defineProperty(copy, key.replace(/Async$/, 'Later'), { get })
-  }
-  return copy
-}
-
-const adopted = (isAsync: boolean) => disk =>
-  createServingDisk(released(disk, isAsync), writeBehind)
-
 const serving = (make, wrap) =>
   servingDiskSuite(() => {
     const below = make()
@@ -102,30 +79,11 @@ describe.each([
   ['write-behind on the file system', serving(onFiles, writeBehind)],
   ['write-behind on a simulated disk', serving(simulated, writeBehind)],
   ['a guarded disk', serving(simulated, guarded)],
-  ['the least disk of 0.1.0', serving(simulated, adopted(false))],
-  ['the least asynchronous disk of 0.1.0', serving(simulated, adopted(true))],
 ])('%s', (_name, checks) => {
   test.each(checks)('$name', async ({ run }) => {
     await expect(run()).resolves.toBeUndefined()
     await Promise.all(unsettled.splice(0).map(disk => disk.settled()))
   })
-})
-
-test("a user's disk that writes behind by itself is still waited for", async () => {
-  const written = Promise.resolve()
-  const calls: string[] = []
-  const disk = createServingDisk(
-    {
-      open: () => ({ written }),
-      inOrder: path => calls.push(`inOrder ${path}`),
-      settled: async path => calls.push(`settled ${path}`),
-    },
-    writeBehind,
-  )
-  expect(disk.open('a').written).toBe(written)
-  disk.inOrder('x')
-  await disk.settled('x')
-  expect(calls).toEqual(['inOrder x', 'settled x'])
 })
 
 test('the disk of a halted node rejects further calls', async () => {

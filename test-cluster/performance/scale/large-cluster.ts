@@ -179,6 +179,8 @@ export class LargeCluster {
       disk: null,
       diskStall: null,
       logDirState: null,
+      damagedReplicas: null,
+      handoverReports: null,
       wantFence: false,
       wantShutDown: state === 'stopping',
       handoverReports: [],

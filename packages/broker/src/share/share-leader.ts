@@ -215,7 +215,6 @@ export class ShareLeader {
       sessions: this.#sessionCount,
       sessionPartitions,
       delayedFetches,
-      parkedFetches: delayedFetches,
       lockedRecords,
     }
   }

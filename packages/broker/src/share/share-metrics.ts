@@ -14,8 +14,6 @@ export interface ShareStatus {
   readonly sessions: number
   readonly sessionPartitions: number
   readonly delayedFetches: number
-  /** @deprecated Use `delayedFetches`. */
-  readonly parkedFetches: number
   readonly lockedRecords: number
 }
 

@@ -52,8 +52,6 @@ export interface TransactionsOptions {
 export interface TransactionStatus extends TransactionCounts, OpenTransactions {
   /** The number of markers that this broker's coordinator still has to deliver. */
   readonly pendingMarkerCount: number
-  /** @deprecated Use `pendingMarkerCount`. */
-  readonly markersDue: number
 }
 
 /**
@@ -121,7 +119,6 @@ export class Transactions {
         config.transactions.maxTimeoutMs,
       )),
       pendingMarkerCount: this.#sender.size,
-      markersDue: this.#sender.size,
     }
   }
 

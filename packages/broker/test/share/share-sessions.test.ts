@@ -228,7 +228,6 @@ describe('limits of a client', () => {
     expect(share.cluster.broker(1).shares.status()).toMatchObject({
       lockedRecords: 0,
       delayedFetches: 1,
-      parkedFetches: 1,
     })
     reservation.reserve.mockReturnValue(1e6)
     reservation.reserve.mock.lastCall[2]()

@@ -47,11 +47,6 @@ export class Histogram {
     return this.bounds.smallest * 2 ** bucket
   }
 
-  /** @deprecated Use `upperBoundOf`. */
-  endOf(bucket: number): number {
-    return this.upperBoundOf(bucket)
-  }
-
   /**
    * Returns the upper bound of the percentile's bucket, which is at most twice the true value.
    * Returns Infinity above the last bucket, and 0 if empty.

@@ -45,11 +45,6 @@ export class Meter {
     this.fifteenMinuteRate = nextAverage(this.fifteenMinuteRate, 900)
     this.#isFirst = false
   }
-
-  /** @deprecated Use `sample`. */
-  look(nowMs: number, count: number): void {
-    this.sample(nowMs, count)
-  }
 }
 
 /**
@@ -87,11 +82,6 @@ export class DecayingHistogram {
     }
     this.#sampledTotal = count
     this.#lastMs = nowMs
-  }
-
-  /** @deprecated Use `sample`. */
-  look(nowMs: number): void {
-    this.sample(nowMs)
   }
 
   /**

@@ -62,11 +62,6 @@ export class MetricsRegistry {
     this.#register(this.#family(name, 'counter'), labelText(labels), labels, read)
   }
 
-  /** @deprecated Use `functionCounter`. */
-  counted(name: MetricName, read: () => number, labels?: MetricLabels): void {
-    this.functionCounter(name, read, labels)
-  }
-
   remove({ domain, type, name }: MetricName, labels: MetricLabels): void {
     this.#families.get(`${domain}:${type}:${name}`)?.series.delete(labelText(labels))
   }
@@ -78,11 +73,6 @@ export class MetricsRegistry {
         if (series.labels[label] === value) family.series.delete(key)
       }
     }
-  }
-
-  /** @deprecated Use `removeByLabel`. */
-  forget(label: string, value: string): void {
-    this.removeByLabel(label, value)
   }
 
   /** Returns the rates of a counter, or null if nothing was counted yet. */
@@ -112,11 +102,6 @@ export class MetricsRegistry {
       const nowMs = monotonicMs()
       yield* scanInSteps(series.values(), each => sampleSeries(each, sinceMs, nowMs))
     }
-  }
-
-  /** @deprecated Use `sample`. */
-  look(nowMs: number): void {
-    this.sample(nowMs)
   }
 
   /**

@@ -33,7 +33,7 @@ export function writeThrough(disk: Disk): ServingDisk {
   }
 }
 
-export class WriteThroughFile implements ServingFile {
+class WriteThroughFile implements ServingFile {
   readonly #file: DiskFile
 
   constructor(file: DiskFile) {

@@ -565,14 +565,9 @@ type Calls = typeof controllerCalls
 type WithOptionalOrigin<R> = 'asker' extends keyof R
   ? Omit<R, 'asker'> & { readonly asker?: ChangeOrigin | null }
   : R
-/** Programs that were written against earlier releases send heartbeats without these fields. */
-type LaterReports = 'damagedReplicas' | 'handoverReports'
-type WithOptionalReport<R> = LaterReports extends keyof R
-  ? Omit<R, LaterReports> & Partial<Pick<R, LaterReports>>
-  : R
 export type ControllerRequests = {
   [K in keyof Calls]: {
-    request: WithOptionalReport<WithOptionalOrigin<MessageOf<Calls[K]['request']>>>
+    request: WithOptionalOrigin<MessageOf<Calls[K]['request']>>
     response: MessageOf<Calls[K]['response']>
   }
 }

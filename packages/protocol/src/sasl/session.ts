@@ -128,11 +128,6 @@ export class SaslSession {
     return this.isExchanging && this.#mechanism.startsWith('SCRAM')
   }
 
-  /** @deprecated Use `readsMetadata`. */
-  get readsImage(): boolean {
-    return this.readsMetadata
-  }
-
   /**
    * Throws CloseConnection unless the connection may make this request now. Call it before the
    * request is decoded.
@@ -157,11 +152,6 @@ export class SaslSession {
       this.#listener.report('sessionEnded', this.#connection)
       throw new CloseConnection('the SASL session expired and the client did not re-authenticate')
     }
-  }
-
-  /** @deprecated Use `checkRequestAllowed`. */
-  admit(apiKey: number, nowMs: number): void {
-    this.checkRequestAllowed(apiKey, nowMs)
   }
 
   handshake(

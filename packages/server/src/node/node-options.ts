@@ -26,7 +26,6 @@ import type { Wait } from '../readiness/unmet-conditions.ts'
 import type { PeerAddress, PeerLinks } from '@trimaran/transport/rpc/peer-links'
 import type { ClientRequest, ClientResponse } from '@trimaran/transport/rpc/client-request'
 import type { Ballast } from '@trimaran/storage/ballast'
-import type { FormerDisk } from './legacy-disk.ts'
 
 /**
  * A node's identity and addresses. They are fixed before the node starts, and contain the ports
@@ -113,9 +112,9 @@ export interface ClusterNodeOptions {
   readonly configuredCredentials?: ConfiguredCredentials | undefined
   /**
    * Stores the partition logs, and the file in which every node records its position in the
-   * metadata log. `FormerDisk` is the disk interface of earlier releases.
+   * metadata log.
    */
-  readonly disk: Disk | FormerDisk
+  readonly disk: Disk
   /** Reserved space on the volume of `disk`, which the node releases when the volume is full. */
   readonly ballast?: Ballast
   /**

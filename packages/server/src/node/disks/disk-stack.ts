@@ -1,4 +1,13 @@
-import type { Clock, ClusterError, LogEvent, NodeId, EmitEvent } from '@trimaran/common'
+import { writeThrough } from '@trimaran/common'
+import type {
+  AsyncDisk,
+  Clock,
+  ClusterError,
+  Disk,
+  LogEvent,
+  NodeId,
+  EmitEvent,
+} from '@trimaran/common'
 import { bean, type MetricsScope } from '@trimaran/common/metrics'
 import type { DiskReport, Settings } from '@trimaran/metadata'
 import type { QuorumStore } from '@trimaran/raft'
@@ -6,7 +15,6 @@ import { SlowDiskDetector } from '@trimaran/storage/write-behind/slow-disk-detec
 import { PrefixCopier } from '@trimaran/storage/write-behind/prefix-copier'
 import { WriteBehindDisk } from '@trimaran/storage/write-behind/write-behind-disk'
 import { DiskSpace } from './disk-space.ts'
-import { createServingDisk } from '../legacy-disk.ts'
 import { GuardedDisk } from '@trimaran/storage/guarded-disk'
 import { HungDiskDetector, hungTimeoutMs } from '@trimaran/storage/hung-disk-detector'
 import type { PendingCalls } from '@trimaran/storage/pending-calls'
@@ -42,6 +50,8 @@ export interface DiskStack {
 export const perLogDir = ({ secondaryLogDirs = [] }: ClusterNodeOptions, budget: number): number =>
   Math.ceil(budget / (1 + secondaryLogDirs.filter(each => 'disk' in each).length))
 
+const isAsyncDisk = (disk: Disk): disk is AsyncDisk => 'openAsync' in disk
+
 /** Wraps a node's disk and quorum store in the layers that queue and monitor their I/O. */
 export function createDiskStack(
   nodeOptions: ClusterNodeOptions,
@@ -65,10 +75,9 @@ export function createDiskStack(
     timeoutMs: hungTimeoutMs(settings),
     isOutOfSpace,
   })
-  const serving = createServingDisk(
-    (secondary ?? nodeOptions).disk,
-    disk =>
-      new WriteBehindDisk({
+  const { disk } = secondary ?? nodeOptions
+  const writeBehind = isAsyncDisk(disk)
+    ? new WriteBehindDisk({
         disk: new RetryingDisk(disk, space),
         root: secondary?.path ?? nodeOptions.config.logDirectory,
         openFileCountMax: perLogDir(nodeOptions, nodeOptions.openFileCountMax ?? Infinity),
@@ -78,9 +87,9 @@ export function createDiskStack(
         hungDisk,
         alreadyDeleted: missingFileReporter(options),
         copier: new PrefixCopier(disk, copy => retryAsync(space, copy)),
-      }),
-  )
-  const writeBehind = serving instanceof WriteBehindDisk ? serving : null
+      })
+    : null
+  const serving = writeBehind ?? writeThrough(disk)
   const appended = (sizeBytes: number): void => {
     if (writeBehind === null) space.written(sizeBytes)
     space.queued(sizeBytes)
