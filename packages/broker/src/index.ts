@@ -16,12 +16,7 @@ export { ImageWaiters } from './metadata/image-waiters.ts'
 export type { LifecycleState } from './lifecycle/lifecycle.ts'
 export * from './metrics/metrics.ts'
 export type * from '@trimaran/replication'
-export {
-  consumerOffsetsTopic,
-  internalTopics,
-  shareGroupStateTopic,
-  transactionStateTopic,
-} from '@trimaran/metadata'
+export { consumerOffsetsTopic, internalTopics, transactionStateTopic } from '@trimaran/metadata'
 export { topicReplicaConfig } from './config/topic-configs.ts'
 export { topicNameError } from './metadata/topics.ts'
 export { ReplicaManager } from '@trimaran/replication'
