@@ -5,10 +5,9 @@ import {
   type ClusterClient,
   type TopicMetadata,
 } from '@trimaran/client'
-import { withErrorDetails } from '@trimaran/client/error-details'
 import { authorizationErrorText, isAuthorizationErrorCode } from '@trimaran/client/outcome'
 import { printable } from '@trimaran/common/printable'
-import { CliError } from '@trimaran/common/tool'
+import { CliError, exitCodes } from '@trimaran/common/tool'
 import { errorCodes, errorInfo } from '@trimaran/protocol'
 
 /** The timeout sent to the controller with admin requests. */
@@ -45,9 +44,9 @@ export class ResponseError extends CliError {
   constructor(status: ItemStatus) {
     const { errorCode } = status
     const errorMessage = errorMessageOf(status)
-    super(printable(outcomeText(errorCode, errorMessage)))
+    const topic = status.topic ?? status.name ?? status.resourceName
+    super(printable(outcomeText(errorCode, errorMessage)), exitCodes.failed, { errorCode, topic })
     this.status = { errorCode, errorMessage }
-    withErrorDetails(this, { errorCode, topic: status.topic ?? status.name ?? status.resourceName })
   }
 }
 

@@ -14,7 +14,6 @@ import {
 import { awaitListing, busyTimeoutMs } from './network/busy-broker.ts'
 import type { Dial } from './network/channel.ts'
 import { KafkaConnection, type ConnectOptions } from './network/connection.ts'
-import { withErrorDetails } from './error-details.ts'
 import {
   BadAddressError,
   BrokerCertificateError,
@@ -467,11 +466,9 @@ export class ClusterClient {
           throw new ClientError(`There is no topic "${name}".`, { kind: 'noTopic', topic: name })
         const isInvalid = errorCode === errorCodes.INVALID_TOPIC_EXCEPTION
         const message = isInvalid ? `${JSON.stringify(name)} is not a valid topic name.` : null
-        throw withErrorDetails(
-          new RetriableError(
-            formatKafkaError(errorCode, message, { topic: name }),
-            errorInfo(errorCode).retriable,
-          ),
+        throw new RetriableError(
+          formatKafkaError(errorCode, message, { topic: name }),
+          errorInfo(errorCode).retriable,
           { errorCode, topic: name },
         )
       }
@@ -494,14 +491,12 @@ export class ClusterClient {
     )
     const found = response.coordinators[0] ?? response
     if (found.errorCode !== errorCodes.NONE) {
-      throw withErrorDetails(
-        new RetriableError(
-          formatKafkaError(found.errorCode, found.errorMessage, {
-            group: key,
-            transactionalId: key,
-          }),
-          errorInfo(found.errorCode).retriable,
-        ),
+      throw new RetriableError(
+        formatKafkaError(found.errorCode, found.errorMessage, {
+          group: key,
+          transactionalId: key,
+        }),
+        errorInfo(found.errorCode).retriable,
         { errorCode: found.errorCode },
       )
     }

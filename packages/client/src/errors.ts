@@ -1,4 +1,4 @@
-import { CliError, exitCodes, type ExitCode } from '@trimaran/common/tool'
+import { CliError, exitCodes, type ExitCode, type KafkaErrorDetails } from '@trimaran/common/tool'
 
 /** The broker was unreachable, or the connection failed before the response arrived. */
 export class ConnectionError extends Error {
@@ -50,8 +50,12 @@ const exitCodeByKind: Partial<Record<ClientProblem['kind'], ExitCode>> = {
 export class ClientError extends CliError {
   readonly problem: ClientProblem
 
-  constructor(message: string, problem: ClientProblem = { kind: 'refused' }) {
-    super(message, exitCodeByKind[problem.kind])
+  constructor(
+    message: string,
+    problem: ClientProblem = { kind: 'refused' },
+    details?: KafkaErrorDetails,
+  ) {
+    super(message, exitCodeByKind[problem.kind], details)
     this.problem = problem
   }
 }
@@ -60,10 +64,12 @@ export class ClientError extends CliError {
 export class RetriableError extends Error {
   override readonly name = 'RetriableError'
   readonly retriable: boolean
+  readonly details: KafkaErrorDetails | undefined
 
-  constructor(message: string, retriable: boolean) {
+  constructor(message: string, retriable: boolean, details?: KafkaErrorDetails) {
     super(message)
     this.retriable = retriable
+    this.details = details
   }
 }
 

@@ -1,6 +1,5 @@
 /** Maps errors to the HTTP error responses of the console's API. */
 import { ResponseError } from '@trimaran/admin/client'
-import { errorDetailsOf } from '@trimaran/client/error-details'
 import { ClientError, ConnectionError, RetriableError } from '@trimaran/client/errors'
 import { CliError } from '@trimaran/common/tool'
 import { errorCodes } from '@trimaran/protocol'
@@ -82,7 +81,8 @@ export function toHttpError(
   const isExpected =
     error instanceof CliError || error instanceof ConnectionError || error instanceof RetriableError
   if (!isExpected) return null
-  const { errorCode = errorCodes.NONE, topic } = errorDetailsOf(error) ?? {}
+  const details = error instanceof ConnectionError ? undefined : error.details
+  const { errorCode = errorCodes.NONE, topic } = details ?? {}
   const type = deniedTypes.get(errorCode)
   if (type === undefined) return new HttpError(toHttpStatus(error), error.message)
   const candidates = permissions.filter(permission => permission[1] === type)

@@ -1,9 +1,8 @@
 /** Sets and removes the throttles of reassignments and of moves between log directories. */
 import { errorCodes } from '@trimaran/protocol'
 import { type ClusterClient, outcomeText } from '@trimaran/client'
-import { withErrorDetails } from '@trimaran/client/error-details'
 import { toPartitionName } from '@trimaran/client/partition-name'
-import { CliError } from '@trimaran/common/tool'
+import { CliError, exitCodes } from '@trimaran/common/tool'
 import { retryForwarding, type ResponseStatus } from '../client.ts'
 import {
   alterBrokerConfigs,
@@ -215,7 +214,7 @@ function requireThrottleChange(verb: string, responses: readonly ResponseStatus[
   const failed = responses.find(({ errorCode }) => errorCode !== errorCodes.NONE)
   if (failed === undefined) return
   const reason = outcomeText(failed.errorCode, failed.errorMessage ?? null)
-  throw withErrorDetails(new CliError(`The throttle cannot be ${verb}: ${reason}`), {
+  throw new CliError(`The throttle cannot be ${verb}: ${reason}`, exitCodes.failed, {
     errorCode: failed.errorCode,
   })
 }

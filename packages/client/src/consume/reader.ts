@@ -2,7 +2,6 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { apis, errorCodes, errorInfo, type IncomingResponseOf } from '@trimaran/protocol'
 import { decodeFetchedRecords, type FetchedRecord } from './fetched-records.ts'
 import type { ClusterClient, TopicMetadata } from '../cluster-client.ts'
-import { withErrorDetails } from '../error-details.ts'
 import { ClientError, ConnectionError } from '../errors.ts'
 import { requestOffsets } from '../list-offsets.ts'
 import { formatKafkaError } from '../outcome.ts'
@@ -69,10 +68,9 @@ export async function listOffsets(
             `the offset lookup in ${topic}-${partition} failed with ${errorInfo(errorCode).name}`,
           )
         else if (!errorInfo(errorCode).retriable)
-          throw withErrorDetails(
-            new ClientError(
-              `${topic}-${partition}: ${formatKafkaError(errorCode, null, { topic })}`,
-            ),
+          throw new ClientError(
+            `${topic}-${partition}: ${formatKafkaError(errorCode, null, { topic })}`,
+            { kind: 'refused' },
             { errorCode, topic },
           )
       }

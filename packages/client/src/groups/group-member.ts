@@ -11,7 +11,6 @@ import {
 import { assign, type AssignorName, isAssignor } from './assignors.ts'
 import type { KafkaConnection } from '../network/connection.ts'
 import type { ClusterClient } from '../cluster-client.ts'
-import { withErrorDetails } from '../error-details.ts'
 import { ClientError, ConnectionError, RetriableError } from '../errors.ts'
 import { isAuthorizationErrorCode, formatKafkaError } from '../outcome.ts'
 import { type AssignedPartition, partitionName } from '../partition-name.ts'
@@ -342,11 +341,9 @@ export async function fetchCommittedOffsets(
     })
     const group = response.groups[0] ?? response
     if (group.errorCode !== errorCodes.NONE)
-      throw withErrorDetails(
-        new RetriableError(
-          formatKafkaError(group.errorCode, null, { group: groupId }),
-          errorInfo(group.errorCode).retriable,
-        ),
+      throw new RetriableError(
+        formatKafkaError(group.errorCode, null, { group: groupId }),
+        errorInfo(group.errorCode).retriable,
         { errorCode: group.errorCode },
       )
     return group.topics.flatMap(topic => {
@@ -398,7 +395,7 @@ export async function commitOffsets(
       const topic = name || metadata.topics.find(each => each.topicId === topicId)?.name
       const text = formatKafkaError(errorCode, null, { topic, group: groupId })
       if (isAuthorizationErrorCode(errorCode))
-        throw withErrorDetails(new ClientError(text), { errorCode, topic })
+        throw new ClientError(text, { kind: 'refused' }, { errorCode, topic })
       const retriable =
         errorInfo(errorCode).retriable && errorCode !== errorCodes.REBALANCE_IN_PROGRESS
       throw new RetriableError(text, retriable)

@@ -1,7 +1,6 @@
 import { apis, errorCodes } from '@trimaran/protocol'
 import type { ClusterClient } from '../cluster-client.ts'
 import type { ProducerIdAndEpoch } from './coordinator-link.ts'
-import { withErrorDetails } from '../error-details.ts'
 import { ClientError, ConnectionError } from '../errors.ts'
 import { formatKafkaError } from '../outcome.ts'
 
@@ -19,10 +18,9 @@ export const newProducerId = (client: ClusterClient, topic: string): Promise<Pro
     if (errorCode !== errorCodes.CLUSTER_AUTHORIZATION_FAILED)
       throw new ConnectionError(formatKafkaError(errorCode))
     // InitProducerId requires write permission on at least one topic.
-    throw withErrorDetails(
-      new ClientError(
-        formatKafkaError(errorCode, `Not authorized to write to topic ${topic}, or to any other`),
-      ),
+    throw new ClientError(
+      formatKafkaError(errorCode, `Not authorized to write to topic ${topic}, or to any other`),
+      { kind: 'refused' },
       { errorCode },
     )
   })

@@ -19,6 +19,13 @@ export const exitCodes = {
 } as const
 export type ExitCode = (typeof exitCodes)[keyof typeof exitCodes]
 
+/** The Kafka error behind a failure, so that callers need not parse its message. */
+export interface KafkaErrorDetails {
+  readonly errorCode: number
+  /** The topic of the failed request, if known. */
+  readonly topic?: string | null | undefined
+}
+
 /**
  * An expected failure, which the command line prints without a stack. Programs rely on its name and
  * exit code.
@@ -26,10 +33,12 @@ export type ExitCode = (typeof exitCodes)[keyof typeof exitCodes]
 export class CliError extends Error {
   override readonly name = 'CliError'
   readonly exitCode: ExitCode
+  readonly details: KafkaErrorDetails | undefined
 
-  constructor(message: string, exitCode: ExitCode = exitCodes.failed) {
+  constructor(message: string, exitCode: ExitCode = exitCodes.failed, details?: KafkaErrorDetails) {
     super(message)
     this.exitCode = exitCode
+    this.details = details
   }
 }
 

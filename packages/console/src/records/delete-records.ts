@@ -1,7 +1,6 @@
 /** Deletes the oldest records of a topic: all, those before a time, or those before an offset. */
 import { deleteRecordsBefore } from '@trimaran/admin/records'
 import { ClientError, outcomeText } from '@trimaran/client'
-import { withErrorDetails } from '@trimaran/client/error-details'
 import { shellQuote } from '@trimaran/common'
 import { pluralize, formatNumber, abbreviatedList } from '@trimaran/diagnostics/format'
 import { errorCodes } from '@trimaran/protocol'
@@ -130,10 +129,9 @@ export const deleteRecords = action({
     const [first] = failed
     if (first === undefined) return { sentence }
     const partitionsText = `${failed.length === 1 ? 'partition' : 'partitions'} ${abbreviatedList(failed.map(([partition]) => String(partition)))}`
-    throw withErrorDetails(
-      new ClientError(
-        `${done.length === 0 ? '' : `${sentence} `}Deletion failed in ${partitionsText}: ${outcomeText(first[1].errorCode, null, { topic })}`,
-      ),
+    throw new ClientError(
+      `${done.length === 0 ? '' : `${sentence} `}Deletion failed in ${partitionsText}: ${outcomeText(first[1].errorCode, null, { topic })}`,
+      { kind: 'refused' },
       { errorCode: first[1].errorCode, topic },
     )
   },

@@ -1,7 +1,6 @@
 /** Produces one record: either entered by the user, or an exact copy of a stored record. */
 import { ClientError, partitionForKey, type OutgoingRecord } from '@trimaran/client'
 import { decodeInput, encodings } from '@trimaran/client/encodings'
-import { withErrorDetails } from '@trimaran/client/error-details'
 import { outcomeText } from '@trimaran/client/outcome'
 import { encodeBytesFields } from '@trimaran/client/record-line'
 import { printableJson } from '@trimaran/common/printable'
@@ -166,11 +165,11 @@ async function send(context: RequestContext, destination: Target, record: Outgoi
     .shared(createRecordSender)
     .send(context.client, context.principal, destination, record)
   if (error !== null) {
-    const failure = new ClientError(`The record was not acknowledged: ${error}`)
     // The sender reports a failed delivery only as text.
     const errorCode = errorCodes.TOPIC_AUTHORIZATION_FAILED
     const isDenied = error === outcomeText(errorCode, null, { topic })
-    throw isDenied ? withErrorDetails(failure, { errorCode, topic }) : failure
+    const details = isDenied ? { errorCode, topic } : undefined
+    throw new ClientError(`The record was not acknowledged: ${error}`, { kind: 'refused' }, details)
   }
   return {
     sentence: `Produced the record at offset ${formatNumber(offset)} of partition ${stored} of ${topic}.`,

@@ -12,7 +12,6 @@ import {
   type ClusterClient,
   type TopicMetadata,
 } from '@trimaran/client'
-import { withErrorDetails } from '@trimaran/client/error-details'
 import { requestOffsets } from '@trimaran/client/list-offsets'
 import { formatNumber, formatSize } from '@trimaran/diagnostics/format'
 import { apis, errorCodes, errorInfo } from '@trimaran/protocol'
@@ -182,10 +181,14 @@ export class TopicReader {
 
   #toReadError(errorCode: number): ReadError {
     if (errorCode === errorCodes.TOPIC_AUTHORIZATION_FAILED)
-      throw withErrorDetails(new ClientError(outcomeText(errorCode, null, { topic: this.name })), {
-        errorCode,
-        topic: this.name,
-      })
+      throw new ClientError(
+        outcomeText(errorCode, null, { topic: this.name }),
+        { kind: 'refused' },
+        {
+          errorCode,
+          topic: this.name,
+        },
+      )
     const isOutOfRange = errorCode === errorCodes.OFFSET_OUT_OF_RANGE
     return {
       why: `the leader returned ${errorInfo(errorCode).name}`,
