@@ -234,7 +234,7 @@ export class SimNode {
         replicasPerTurn: 2,
         snapshotLoadSlices: this.spec.snapshotLoadSlices,
         segmentBytesMax: this.spec.segmentBytesMax,
-        birthsPerTurn: 1,
+        newLogsPerIteration: 1,
         warmLogBytes: 2048,
         indexBytesMax: 1024,
         budgets,

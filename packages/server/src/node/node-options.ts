@@ -178,7 +178,7 @@ export interface ClusterNodeOptions {
   /** Overrides the budgets derived from the properties. Simulations set them low. */
   readonly budgets?: Partial<MemoryBudgets> | undefined
   /** How many new logs may create their files per event loop iteration (turn). */
-  readonly birthsPerTurn?: number
+  readonly newLogsPerIteration?: number
   /** The maximum number of open segment files. */
   readonly openFileCountMax?: number
 }

@@ -24,7 +24,7 @@ export function openLogs(
   brokerConfig: BrokerConfig,
   { disks, failed, threads, image, metrics, memory, clock, random, logEvent, emit }: LogParts,
 ): LogDirectory | LogDirs {
-  const { config, warmLogBytes, indexBytesMax, openFileCountMax, birthsPerTurn } = options
+  const { config, warmLogBytes, indexBytesMax, openFileCountMax, newLogsPerIteration } = options
   const { nodeId, properties } = config
   // Topic configs arrive with the metadata. Until then, every log uses the broker defaults.
   const { log } = topicReplicaConfig(emptyImage, brokerConfig, nodeId, '')
@@ -45,7 +45,7 @@ export function openLogs(
     ...(warmLogBytes !== undefined && { pageCacheBytes: warmLogBytes }),
     indexBytesMax: perLogDir(options, indexBytesMax ?? memory.indexBytes),
     tailBytesMax: perLogDir(options, memory.tailBytes),
-    ...(birthsPerTurn !== undefined && { newLogsPerIteration: birthsPerTurn }),
+    ...(newLogsPerIteration !== undefined && { newLogsPerIteration }),
     ...(openFileCountMax !== undefined && {
       openFileCountMax: perLogDir(options, openFileCountMax),
     }),
