@@ -425,7 +425,7 @@ export class NodeHost {
       journal,
       onFatal,
       isClusterStopping: this.#options.isClusterStopping,
-      answerClient: request => this.inProcessRequests.execute(request, null),
+      handleClientRequest: request => this.inProcessRequests.execute(request, null),
       ...this.#startMonitoring(),
       clients: this.#listener,
       consolePort: () => this.consolePort,

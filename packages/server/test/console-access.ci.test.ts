@@ -128,7 +128,9 @@ test.each([
     const [receiver, sender] = await Promise.all([node(1, own), node(2, ofPeer)])
     expect(await dial(sender, receiver)).toBe('linked')
     const { links } = receiver
-    expect(await serveRelayed(2, {}, { links, answerClient: async () => response })).toMatchObject({
+    expect(
+      await serveRelayed(2, {}, { links, handleClientRequest: async () => response }),
+    ).toMatchObject({
       closeReason,
     })
   },
@@ -140,12 +142,12 @@ test('no large response waits behind another', async () => {
     transfer: () => ({ isUnfinished }),
   })
   const reasonOf = async (length: number, isBusy: boolean) => {
-    const answerClient = async () => ({ ...response, frame: { length } })
+    const handleClientRequest = async () => ({ ...response, frame: { length } })
     return (
       await serveRelayed(
         2,
         {},
-        { links: links({ isBelowOwnSecurity: false }, isBusy), answerClient },
+        { links: links({ isBelowOwnSecurity: false }, isBusy), handleClientRequest },
       )
     ).closeReason
   }

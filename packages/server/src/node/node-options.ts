@@ -146,7 +146,7 @@ export interface ClusterNodeOptions {
     connections(): Iterable<OpenConnection>
   } & Partial<MetadataPublisher>
   /** Handles a request relayed by another node's console. If absent, such requests are rejected. */
-  readonly answerClient?: (request: ClientRequest) => Promise<ClientResponse>
+  readonly handleClientRequest?: (request: ClientRequest) => Promise<ClientResponse>
   /**
    * Called when the node halts because an invariant was violated or the cluster rejected it. The
    * process should exit.

@@ -64,7 +64,7 @@ export const closedResponse = (closeReason: string): ClientResponse => ({
 interface RelayTarget {
   readonly links: PeerLinks
   /** Handles the relayed request. */
-  answerClient?(request: ClientRequest): Promise<ClientResponse>
+  handleClientRequest?(request: ClientRequest): Promise<ClientResponse>
 }
 
 /**
@@ -83,7 +83,7 @@ export async function serveRelayed(
       `the link to node ${from} is not secured, so its console requests are rejected`,
     )
   const relayedResponse =
-    (await node.answerClient?.(relayed)) ??
+    (await node.handleClientRequest?.(relayed)) ??
     closedResponse('this node does not serve console requests')
   const { length } = relayedResponse.frame
   // The peer's console parses "the answer has N bytes" to report a batch that is too large to
