@@ -398,7 +398,7 @@ export class NodeHost {
         roles: config.roles,
         voters,
         bootstrapServers: config.bootstrapServers,
-        foundingDelayMs: this.#options.bootstrapDelayMs ?? 0,
+        bootstrapDelayMs: this.#options.bootstrapDelayMs ?? 0,
         isMetadataCopied: this.#copyGuard?.isCopied === true,
         endpoints: this.endpoints,
         controllerListenerName: config.interNodePortListenerName ?? '',

@@ -179,7 +179,7 @@ describe('bootstrap', () => {
     await nodes.run(1000)
     nodes.wipe(1)
     nodes.onTheWay = () => null
-    nodes.start(1, [1], { foundingDelayMs: 500 })
+    nodes.start(1, [1], { bootstrapDelayMs: 500 })
     await nodes.run(300)
     nodes.onTheWay = (_from, _to, frame) => frame
     nodes.receiver(2).reachable(1)
@@ -216,7 +216,7 @@ describe('bootstrap', () => {
 
   test.each([
     ['a majority of new voters bootstraps', [2, 3], all, {}],
-    ['a new sole voter bootstraps', [1], [1], { foundingDelayMs: 500 }],
+    ['a new sole voter bootstraps', [1], [1], { bootstrapDelayMs: 500 }],
   ])('%s a quorum only after the name of node 1 is looked up', async (_, ids, voters, more) => {
     for (const id of ids) nodes.start(id, voters, more)
     for (let passedMs = 0; passedMs < 8000; passedMs += 100) {

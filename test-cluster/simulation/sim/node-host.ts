@@ -41,7 +41,7 @@ export interface NodeSpec {
    * How long a sole voter with an empty store waits for an existing quorum before bootstrapping
    * one.
    */
-  readonly foundingDelayMs: number
+  readonly bootstrapDelayMs: number
   readonly wallSkewMs: number
   /** The duration of an event loop iteration: see SimClock. */
   readonly turnUs: number
@@ -220,7 +220,7 @@ export class SimNode {
           nodePort: 9093,
           controllerListenerName,
           logDirectory: 'logs',
-          foundingDelayMs: this.spec.foundingDelayMs,
+          bootstrapDelayMs: this.spec.bootstrapDelayMs,
           properties,
           ...(initialSecurity && { initialSecurity }),
         },

@@ -46,7 +46,7 @@ export interface NodeConfig {
    * The bootstrap delay: how long a new sole voter waits before bootstrapping a quorum, in case it
    * belonged to one that has since grown.
    */
-  readonly foundingDelayMs?: number
+  readonly bootstrapDelayMs?: number
   /** The metadata log's files are not those that the previous process wrote. */
   readonly isMetadataCopied?: boolean
   readonly endpoints: readonly Endpoint[]

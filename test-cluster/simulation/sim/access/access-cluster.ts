@@ -147,7 +147,7 @@ export class AccessCluster {
           voters: ids.slice(0, 3),
           properties,
           budgets: options.budgets,
-          foundingDelayMs: 0,
+          bootstrapDelayMs: 0,
           wallSkewMs: 0,
           turnUs: 0,
           snapshotLoadSlices: swarm.snapshotLoadSlices,

@@ -19,7 +19,7 @@ export function votersOf({ nodeCount, brokerCount, voterCount }: Swarm): NodeId[
 export function buildNodeSpec(
   swarm: Swarm,
   id: NodeId,
-): Pick<NodeSpec, 'roles' | 'voters' | 'foundingDelayMs'> {
+): Pick<NodeSpec, 'roles' | 'voters' | 'bootstrapDelayMs'> {
   const voters = votersOf(swarm)
   const broker = id <= swarm.brokerCount
   const isTogether = (swarm.operators?.bootstrapMode ?? 'together') === 'together'
@@ -27,7 +27,7 @@ export function buildNodeSpec(
     roles: { broker, controller: !broker || swarm.hasVoterChanges || voters.includes(id) },
     voters: isTogether ? voters : voters.slice(0, 1),
     // 500 ms is the production delay.
-    foundingDelayMs: swarm.operators === null ? 0 : 500,
+    bootstrapDelayMs: swarm.operators === null ? 0 : 500,
   }
 }
 

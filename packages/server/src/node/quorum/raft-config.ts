@@ -21,7 +21,7 @@ export function buildRaftConfig(
     incarnationId: randomUuid(ports.random),
     bootstrapHistoryId: newHistoryId(ports),
     // How long a new sole voter waits before it bootstraps a quorum.
-    bootstrapDelayMs: config.foundingDelayMs ?? 0,
+    bootstrapDelayMs: config.bootstrapDelayMs ?? 0,
     restoreDelayMs: config.isMetadataCopied === true ? restoreDelayMs : 0,
     externalCheckpoint: recorded,
     formatVersion: newestFormatVersion,
