@@ -185,7 +185,7 @@ describe('a throttle time', () => {
     await connection.request(apis.metadata, question)
     const held = [
       connection.request(apis.metadata, question),
-      connection.sendUnanswered(apis.metadata, question),
+      connection.sendWithoutResponse(apis.metadata, question),
     ]
     connection.close()
     await Promise.all(

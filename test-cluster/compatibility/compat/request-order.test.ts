@@ -139,7 +139,7 @@ test('records', async () => {
   const [, , request] = produce(0)
   const topicData = [{ ...request.topicData[0], topicId }]
   const [, end] = await Promise.all([
-    node.sendUnanswered(apis.produce, { ...request, topicData }),
+    node.sendWithoutResponse(apis.produce, { ...request, topicData }),
     send(logEnd),
   ])
   expect(end).toMatchObject(partition({ endOffset: 7 }))

@@ -71,8 +71,8 @@ export const clientCalls = {
     connection.requestUpTo(apis.metadata, 9, query),
   'KafkaConnection.requestVersion': ({ connection }) =>
     connection.requestVersion(apis.metadata, 9, query),
-  'KafkaConnection.sendUnanswered': ({ connection, topicId }) =>
-    connection.sendUnanswered(apis.produce, {
+  'KafkaConnection.sendWithoutResponse': ({ connection, topicId }) =>
+    connection.sendWithoutResponse(apis.produce, {
       transactionalId: null,
       acks: 0,
       timeoutMs: 1000,

@@ -206,7 +206,7 @@ export class KafkaConnection {
    * accepted all bytes, so closing the connection afterwards loses nothing and a slow broker
    * applies backpressure.
    */
-  async sendUnanswered<Q extends Struct, R extends Struct>(
+  async sendWithoutResponse<Q extends Struct, R extends Struct>(
     definition: Api<Q, R>,
     body: Encodable<Q>,
   ): Promise<void> {

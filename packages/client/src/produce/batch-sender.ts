@@ -185,7 +185,7 @@ export class BatchSender {
       ],
     }
     if (this.#options.acks === 0) {
-      await connection.sendUnanswered(apis.produce, body)
+      await connection.sendWithoutResponse(apis.produce, body)
       return { errorCode: errorCodes.NONE, errorMessage: null, baseOffset: -1 }
     }
     const response = await connection.requestUpTo(
