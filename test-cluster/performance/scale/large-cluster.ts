@@ -180,7 +180,6 @@ export class LargeCluster {
       diskStall: null,
       logDirState: null,
       damagedReplicas: null,
-      handoverReports: null,
       wantFence: false,
       wantShutDown: state === 'stopping',
       handoverReports: [],
