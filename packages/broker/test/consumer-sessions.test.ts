@@ -2,7 +2,6 @@ import { Prng, runToCompletion } from '@trimaran/common'
 import { apis, errorCodes, type OutgoingRequestOf } from '@trimaran/protocol'
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import { ConsumerSessions } from '../src/fetch/consumer-sessions.ts'
-import { FetchPace } from '../src/fetch/fetch-job.ts'
 import type { TestClient } from '@trimaran/test-support/broker/client'
 import { batchOf, TestCluster } from '@trimaran/test-support/broker/test-cluster'
 
@@ -130,7 +129,7 @@ test('idle sessions are also evicted at the limit of remembered partitions', asy
   const begin = (partitionCount: number): boolean => {
     const positions = Object.fromEntries(Array.from({ length: partitionCount }, (_, at) => [at, 0]))
     const request = { ...fetchOf(positions, inSession(0, 0)), forgottenTopicsData: [] }
-    const about = runToCompletion(sessions.fetch(request as never, false, {}, new FetchPace(clock)))
+    const about = runToCompletion(sessions.fetch(request as never, false, {}))
     return about.kind === 'full' && about.session !== null
   }
   expect([begin(150_000), begin(100_000)]).toEqual([true, false])

@@ -5,6 +5,7 @@ import type {
   LeaderEpoch,
   LogEvent,
   Offset,
+  Pace,
   Random,
   SlicedJob,
   TopicId,
@@ -339,7 +340,7 @@ export interface FetchRequest {
   readonly job?: WideFetchJob | undefined
 }
 export interface WideFetchJob extends SlicedJob {
-  readonly partitionsPerStep: number
+  readonly pace: Pace
 }
 export interface RegionFetchRequest extends FetchRequest {
   /** If true, large results are file regions, for zero-copy transfer. */

@@ -39,7 +39,7 @@ import { checkTopicId, authorizeEach, resultOf, type Verdict } from '../access/r
 import type { TopicMetrics } from '../metrics/metrics.ts'
 import { rejectFalseDuplicate } from '../mirror.lazy.ts'
 import { type BatchOutcome, checkProduce, type TopicCheck } from '../produce/produce-checks.ts'
-import { ProduceJob } from '../produce/produce-job.ts'
+import { ProduceJob, weightOf } from '../produce/produce-job.ts'
 import { LeaderHints, partitionOf } from '../metadata/topics.ts'
 import { type Appended, inConnectionOrder } from '../transactions/connection-order.ts'
 import { type ApplyVerification, withVerifiedBatches } from '../transactions/verified-batches.ts'
@@ -171,7 +171,7 @@ function verifyAndAppend(
       apiVersion: header.apiVersion,
       connection,
       batches,
-      job: job.isWide ? job : undefined,
+      job: job.pace.isWide ? job : undefined,
     },
     applyVerification => job.run(append(request, checks, applyVerification, job, context)),
   )
@@ -207,10 +207,10 @@ function* append(
     const { name, topicId, partitionData, outcomes } = check
     const partitions: CheckedPartition[] = []
     topics.push({ name, topicId, partitions })
-    if (partitionData.length === 0) yield
+    if (partitionData.length === 0 && job.pace.endsStep()) yield
     for (const data of partitionData) {
       const { records } = data
-      if (job.endsStep(records?.length)) yield
+      if (job.pace.endsStep(weightOf(records))) yield
       for (let wait = open.window?.nextWait(); wait; wait = open.window?.nextWait()) yield wait
       let outcome = outcomes[partitions.length] as BatchOutcome
       if (applyVerification !== null && !('errorCode' in outcome))
@@ -231,7 +231,7 @@ function* append(
   })
   // Verification may need further time slices before the response is awaited. Until then a failure
   // must not count as an unhandled rejection.
-  if (job.isWide) response.catch(() => {})
+  if (job.pace.isWide) response.catch(() => {})
   return { response }
 }
 
@@ -307,13 +307,13 @@ function* buildResponse(
     const metrics = topicMetricsOf(partitions[0]?.topic?.name ?? null, context)
     const partitionResponses: PartitionResponse[] = []
     responses.push({ name, topicId, partitionResponses })
-    if (partitions.length === 0) yield
+    if (partitions.length === 0 && job.pace.endsStep()) yield
     for (const checked of partitions) {
       const response = buildPartitionResponse(checked, results, hints)
       recordMetrics(checked, response.errorCode, metrics)
       partitionResponses.push(response)
       firstErrorCode ||= response.errorCode
-      if (job.endsStep()) yield
+      if (job.pace.endsStep()) yield
     }
   }
   if (acks !== 0) return { responses, nodeEndpoints: hints.nodes }

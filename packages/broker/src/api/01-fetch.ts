@@ -27,9 +27,8 @@
 import {
   emptyBytes,
   configLimits,
-  inSlices,
   JobCancelled,
-  mapInSteps,
+  Pace,
   sleepFor,
   type Steps,
 } from '@trimaran/common'
@@ -42,11 +41,11 @@ import {
 } from '@trimaran/replication'
 import type { Verdict } from '../access/rules.ts'
 import { type ConsumerSession, type FetchedTopic, isUnchanged } from '../fetch/consumer-sessions.ts'
-import { FetchJob, FetchPace } from '../fetch/fetch-job.ts'
+import { FetchJob } from '../fetch/fetch-job.ts'
 import { recordSkipped, rotate, rotationStart } from '../fetch/fetch-rotation.ts'
 import { selectLeaderAfterError, selectReadReplica } from '../fetch/read-replica.ts'
 import { topicConfig } from '../config/topic-configs.ts'
-import { LeaderHints, partitionOf } from '../metadata/topics.ts'
+import { countPartitions, LeaderHints, partitionOf } from '../metadata/topics.ts'
 import { usesVerificationWindow } from '../fetch/verifying-clients.ts'
 import type { AdminContext, HandlerContext } from '../dispatch/context.ts'
 import { handler } from '../dispatch/handler.ts'
@@ -89,7 +88,7 @@ interface FetchPlan {
   /** True if the consumer has sent its rack and the rack-aware selector is configured. */
   readonly isRackAware: boolean
   readonly batchBytesMax: number
-  readonly pace: FetchPace
+  readonly pace: Pace
 }
 
 export const fetch = handler({
@@ -110,15 +109,16 @@ export const fetch = handler({
     const quotaBytes = context.quota?.fetchBytes() ?? Infinity
     // As in Kafka, a throttled response has no partitions and no session.
     if (quotaBytes === 0) return failedSession(errorCodes.NONE)
-    const pace = new FetchPace(context.clock)
     const usesTopicIds = header.apiVersion >= 13
-    const sessionFetch = yield* consumerSessions.fetch(request, usesTopicIds, connection, pace)
+    const sessionFetch = yield* consumerSessions.fetch(request, usesTopicIds, connection)
     if (sessionFetch.kind === 'rejected') {
       return failedSession(sessionFetch.errorCode)
     }
     const topics =
-      sessionFetch.kind === 'full' ? request.topics : yield* sessionFetch.session.topics(pace)
-    const plan = yield* planReads(request, topics, pace, context)
+      sessionFetch.kind === 'full'
+        ? request.topics
+        : yield* sessionFetch.session.topics(context.clock)
+    const plan = yield* planReads(request, topics, context)
     return readRecords(request, { plan, sessionFetch, quotaBytes }, context)
   },
   errorResponse: ({ topics }, errorCode) =>
@@ -171,10 +171,8 @@ async function readRecords(
   const allowsRegions = connection.acceptsFileRegions === true
   const rotates = sessionFetch.kind === 'full' && request.maxBytes >= rotatedBytesMin
   const start = rotates ? rotationStart(connection, plan.reads) : 0
-  const { pace } = plan
-  const job = pace.isWide(plan.reads.length)
-    ? new FetchJob(pace, connection, context.quota)
-    : undefined
+  const pace = new Pace(context.clock, plan.reads.length)
+  const job = pace.isWide ? new FetchJob(pace, connection, context.quota) : undefined
   const fetchRequest: RegionFetchRequest = {
     maxWaitMs: plan.hasRedirect ? 0 : Math.min(Math.max(request.maxWaitMs, 0), waitMaxMs),
     minBytes: Math.min(Math.max(request.minBytes, 0), maxBytes),
@@ -270,7 +268,6 @@ function resolveTopic(request: Request, requested: TopicRequest, context: Handle
 function* planReads(
   request: Request,
   fetchedTopics: readonly FetchedTopic[],
-  pace: FetchPace,
   context: HandlerContext,
 ): Steps<FetchPlan> {
   const { apiVersion } = context.header
@@ -279,6 +276,7 @@ function* planReads(
   let hasRedirect = false
   let batchBytesMax = 0
   const topics: FetchPlan['topics'] = []
+  const pace = new Pace(context.clock, countPartitions(fetchedTopics))
   for (const topicRequest of fetchedTopics) {
     const { topic, isDenied, maxMessageBytes } = resolveTopic(request, topicRequest, context)
     batchBytesMax = Math.max(batchBytesMax, maxMessageBytes)
@@ -300,10 +298,11 @@ function* planReads(
       hasRedirect ||= redirect !== null
       return redirect ?? reads.push(read) - 1
     }
-    const { partitions } = topicRequest
-    const outcomes = pace.isWide(partitions.length)
-      ? yield* inSlices(mapInSteps(partitions, outcomeOf), pace.partitionsPerStep)
-      : partitions.map(outcomeOf)
+    const outcomes: (number | PartitionResponse)[] = []
+    for (const requested of topicRequest.partitions) {
+      outcomes.push(outcomeOf(requested))
+      if (pace.endsStep()) yield
+    }
     topics.push({ request: topicRequest, name: topic?.name ?? null, outcomes })
     yield
   }
@@ -354,9 +353,8 @@ function* buildResponse(
   let sizeBytes = 0
   for (const { request, name, outcomes } of plan.topics) {
     const partitions: PartitionResponse[] = []
-    const isWide = plan.pace.isWide(outcomes.length)
     for (let index = 0; index < outcomes.length; index++) {
-      if (isWide && plan.pace.endsStep(index + 1, outcomes.length)) yield
+      if (plan.pace.endsStep()) yield
       let outcome = outcomes[index] as number | PartitionResponse
       let cached = request.cached?.[index]
       if (typeof outcome === 'number') {

@@ -3,8 +3,10 @@
  * so that requests and responses list only those that changed. A consumer of 500 partitions with
  * traffic on three sends and receives three.
  */
+import { countPartitions } from '../metadata/topics.ts'
 import {
   type Clock,
+  Pace,
   type Principal,
   type Random,
   type Steps,
@@ -12,7 +14,6 @@ import {
   ordinaryNameLengthMax,
 } from '@trimaran/common'
 import { errorCodes, type apis, type RequestOf, type ResponseOf } from '@trimaran/protocol'
-import type { FetchPace } from './fetch-job.ts'
 
 type Request = RequestOf<typeof apis.fetch>
 type TopicRequest = Request['topics'][number]
@@ -97,12 +98,12 @@ export class ConsumerSession {
     return `${this.usesTopicIds ? topic.topicId : topic.topic}/${partition}`
   }
 
-  *update({ topics, forgottenTopicsData }: Request, pace: FetchPace): Steps {
-    let count = 0
+  *update({ topics, forgottenTopicsData }: Request, clock: Clock): Steps {
+    const pace = new Pace(clock, countPartitions(topics) + countPartitions(forgottenTopicsData))
     for (const topic of forgottenTopicsData) {
       for (const partition of topic.partitions) {
         this.#partitions.delete(this.#toPartitionKey(topic, partition))
-        if (pace.endsStep(++count)) yield
+        if (pace.endsStep()) yield
       }
     }
     for (const topic of topics) {
@@ -121,27 +122,27 @@ export class ConsumerSession {
             logStartOffset: -1,
           })
         }
-        if (pace.endsStep(++count)) yield
+        if (pace.endsStep()) yield
       }
     }
   }
 
   /** Lists all partitions of the session in request format. */
-  *topics(pace: FetchPace): Steps<FetchedTopic[]> {
+  *topics(clock: Clock): Steps<FetchedTopic[]> {
     const topics: FetchedTopic[] = []
     let last:
       | (TopicRequest & { partitions: PartitionRequest[]; cached: SessionPartition[] })
       | undefined
     const partitions = this.#partitions.values()
-    let count = 0
+    const pace = new Pace(clock, this.size)
     // Between two steps, a request on another connection may reorder the partitions.
-    for (const cached of pace.isWide(this.size) ? [...partitions] : partitions) {
+    for (const cached of pace.isWide ? [...partitions] : partitions) {
       const { topic, topicId } = cached
       if (last?.topic !== topic || last.topicId !== topicId)
         topics.push((last = { topic, topicId, partitions: [], cached: [] }))
       last.partitions.push(cached.requested)
       last.cached.push(cached)
-      if (pace.endsStep(++count)) yield
+      if (pace.endsStep()) yield
     }
     return topics
   }
@@ -200,19 +201,14 @@ export class ConsumerSessions {
     return this.#partitionCount
   }
 
-  *fetch(
-    request: Request,
-    usesTopicIds: boolean,
-    connection: Requester,
-    pace: FetchPace,
-  ): Steps<SessionFetch> {
+  *fetch(request: Request, usesTopicIds: boolean, connection: Requester): Steps<SessionFetch> {
     const { sessionId, sessionEpoch } = request
     const cachedSession = this.#sessions.get(sessionId)
     const session = cachedSession?.owner === connection.principal ? cachedSession : undefined
     if (sessionEpoch <= 0) {
       if (session !== undefined) this.#close(session)
       const created = sessionEpoch === 0 ? this.#create(request, usesTopicIds, connection) : null
-      const isOpen = created !== null && (yield* this.#update(created, request, pace))
+      const isOpen = created !== null && (yield* this.#update(created, request))
       return { kind: 'full', session: isOpen ? created : null }
     }
     if (session === undefined)
@@ -223,7 +219,7 @@ export class ConsumerSessions {
       return { kind: 'rejected', errorCode: errorCodes.FETCH_SESSION_TOPIC_ID_ERROR }
     session.nextEpoch = sessionEpoch === epochMax ? 1 : sessionEpoch + 1
     this.#touch(session)
-    const isOpen = yield* this.#update(session, request, pace)
+    const isOpen = yield* this.#update(session, request)
     if (isOpen && session.size > 0 && !hasLongName(request)) return { kind: 'incremental', session }
     // Close an empty session, as Kafka does, or one that would exceed a limit.
     this.#close(session)
@@ -235,8 +231,7 @@ export class ConsumerSessions {
   #create(request: Request, usesTopicIds: boolean, connection: Requester): ConsumerSession | null {
     const last = this.#lastCreated.get(connection)
     if (last?.nextEpoch === 1) this.#close(last)
-    let count = 0
-    for (const { partitions } of request.topics) count += partitions.length
+    const count = countPartitions(request.topics)
     if (count === 0 || hasLongName(request) || !this.#ensureCapacity(count)) return null
     const nowMs = this.#options.clock.monotonicMs()
     const session = new ConsumerSession(this.#newId(), usesTopicIds, connection.principal, nowMs)
@@ -274,8 +269,8 @@ export class ConsumerSessions {
    * Returns false if the session was closed between two steps, or would exceed the limit. A session
    * whose update fails or is cancelled is closed, because it differs from the client's.
    */
-  *#update(session: ConsumerSession, request: Request, pace: FetchPace): Steps<boolean> {
-    const steps = session.update(request, pace)
+  *#update(session: ConsumerSession, request: Request): Steps<boolean> {
+    const steps = session.update(request, this.#options.clock)
     session.isUpdating = true
     try {
       while (this.#sessions.get(session.sessionId) === session) {

@@ -103,3 +103,12 @@ export const partitionOf = (
   topic: TopicImage | undefined,
   partition: number,
 ): PartitionImage | undefined => topic?.partitions[partition]
+
+/** Counts the partitions that a request lists. */
+export function countPartitions(
+  topics: readonly { readonly partitions: readonly unknown[] }[],
+): number {
+  let count = 0
+  for (const { partitions } of topics) count += partitions.length
+  return count
+}

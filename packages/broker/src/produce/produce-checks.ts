@@ -20,7 +20,7 @@ import {
 import type { AppendPartition } from '@trimaran/replication'
 import type { HandlerContext } from '../dispatch/context.ts'
 import { batchRules } from './batch-rules.ts'
-import type { ProduceJob } from './produce-job.ts'
+import { type ProduceJob, weightOf } from './produce-job.ts'
 import { partitionOf } from '../metadata/topics.ts'
 
 type Request = RequestOf<typeof apis.produce>
@@ -105,7 +105,7 @@ function* checkTopics(
     const rules = topic && batchRules(topic, apiVersion, context, image)
     const outcomes: BatchOutcome[] = []
     checks.push({ name, topicId, topic, partitionData, outcomes })
-    if (partitionData.length === 0) yield
+    if (partitionData.length === 0 && job.pace.endsStep()) yield
     for (const { index: partition, records: batch } of partitionData) {
       if (rejection !== null) outcomes.push(rejection)
       else if (!topic || !rules) outcomes.push(byId ? unknownTopicId : unknownPartition)
@@ -121,7 +121,7 @@ function* checkTopics(
             : valid,
         )
       }
-      if (job.endsStep(batch?.length)) yield
+      if (job.pace.endsStep(weightOf(batch))) yield
     }
   }
   return checks
@@ -170,7 +170,7 @@ function* applyCheckResults(
         readBatchHeader(batch, 0),
       )
     }
-    if (job.endsStep()) yield
+    if (job.pace.endsStep()) yield
   }
   return checks
 }

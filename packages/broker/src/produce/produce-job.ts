@@ -1,4 +1,5 @@
 import {
+  Pace,
   runToCompletion,
   schedulerOf,
   type SlicedJob,
@@ -6,12 +7,15 @@ import {
   type Task,
 } from '@trimaran/common'
 import type { apis, RequestOf } from '@trimaran/protocol'
-import { widePartitionsMin } from '@trimaran/replication'
 import type { HandlerContext } from '../dispatch/context.ts'
 
 const partitionsPerStep = 8
 /** This many bytes count as another partition, so an uninterrupted request has at most 4 MiB. */
 const bytesPerPartition = 16 * 1024
+
+/** Returns the work for one batch, in partitions. */
+export const weightOf = (records: Uint8Array | null): number =>
+  1 + Math.floor((records?.length ?? 0) / bytesPerPartition)
 
 /**
  * Runs the phases of one Produce request in the scheduler. They continue after the client has left:
@@ -24,34 +28,26 @@ export class ProduceJob implements SlicedJob {
    * A request that is not wide runs without interruption, and so needs one group write and one
    * replica fetch.
    */
-  readonly untimedSteps: number | undefined
+  readonly pace: Pace
   /** Set when the handler returns, because the dispatcher charges the time until then. */
   quota: HandlerContext['quota'] = null
   readonly #context: HandlerContext
-  readonly #stepSize: number
-  /** Such a request is neither interrupted nor wide, so it saves the scheduler's clock reads. */
-  readonly #isSmall: boolean
-  #size = 0
   #sliceStartMs = 0
 
   constructor({ topicData }: RequestOf<typeof apis.produce>, context: HandlerContext) {
     this.client = context.connection
     this.#context = context
-    // A simulated clock with short slices interrupts the request at every partition.
-    this.#stepSize = Math.min(partitionsPerStep, context.clock.sliceSteps?.() ?? Infinity)
-    const count = topicData.reduce((sum, each) => sum + each.partitionData.length, 0)
-    const wideCount = widePartitionsMin(context.clock)
-    this.#isSmall = topicData.length === 1 && count < this.#stepSize
-    this.untimedSteps = count < wideCount ? Math.ceil(wideCount / this.#stepSize) : undefined
-  }
-
-  get isWide(): boolean {
-    return this.untimedSteps === undefined
+    let weight = 0
+    for (const { partitionData } of topicData) {
+      if (partitionData.length === 0) weight++
+      for (const { records } of partitionData) weight += weightOf(records)
+    }
+    this.pace = new Pace(context.clock, weight, partitionsPerStep)
   }
 
   run<Result>(phase: Task<Result>): Result | Promise<Result> {
-    if (this.#isSmall && this.quota === null) return runToCompletion(phase as Steps<Result>)
-    this.#size = 0
+    // Such a phase never yields and is not timed, so it saves the scheduler's clock reads.
+    if (!this.pace.isWide && this.quota === null) return runToCompletion(phase as Steps<Result>)
     return schedulerOf(this.#context.clock).run(this, phase)
   }
 
@@ -65,13 +61,5 @@ export class ProduceJob implements SlicedJob {
 
   onSliceEnd(nowMs: number): undefined {
     this.quota?.chargeWorkerTime(nowMs - this.#sliceStartMs)
-  }
-
-  /** Counts one partition, and returns true if the phase must yield. */
-  endsStep(sizeBytes = 0): boolean {
-    this.#size += 1 + Math.floor(sizeBytes / bytesPerPartition)
-    if (this.#size < this.#stepSize) return false
-    this.#size = 0
-    return true
   }
 }

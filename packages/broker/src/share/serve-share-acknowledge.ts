@@ -1,7 +1,6 @@
 /** Handles ShareAcknowledge. `79-share-acknowledge.ts` describes its behavior. */
-import type { Steps, TopicId } from '@trimaran/common'
+import { Pace, type Steps, type TopicId } from '@trimaran/common'
 import { type apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
-import { FetchPace } from '../fetch/fetch-job.ts'
 import { closingEpoch, openingEpoch } from './share-leader.ts'
 import { LeaderHints } from '../metadata/topics.ts'
 import type { HandlerContext } from '../dispatch/context.ts'
@@ -25,31 +24,30 @@ export function* serveShareAcknowledge(
   request: RequestOf<typeof apis.shareAcknowledge>,
   context: HandlerContext,
 ): Sliced<Response> {
-  const { shares, connection } = context
+  const { shares, connection, clock } = context
   if (!hasMemberId(request)) return missingMemberResponse
   if (request.shareSessionEpoch === openingEpoch)
     return failedRequest(errorCodes.INVALID_SHARE_SESSION_EPOCH, 'Only ShareFetch opens a session.')
   const session = shares.openOrContinueSession(request, connection)
   if (typeof session === 'number') return failedRequest(session)
-  const pace = new FetchPace(context.clock)
-  const current = { session, generation: session.generation, pace }
-  const requested = yield* requestedPartitions(request, pace)
+  const current = { session, generation: session.generation, clock }
+  const requested = yield* requestedPartitions(request, clock)
   const pendingAcks = yield* acknowledgeInSteps(current, requested, request.isRenewAck, context)
   // Only a part of the request may have been applied, so the member has to open a new session.
   if (isSuperseded(current)) return failedRequest(errorCodes.INVALID_SHARE_SESSION_EPOCH)
   if (request.shareSessionEpoch === closingEpoch) shares.close(session)
-  else yield* session.leaveForgottenPartitions(pace)
+  else yield* session.leaveForgottenPartitions()
   return Promise.all(pendingAcks).then(each => buildResponse(current, each.flat(), context))
 }
 
 function* buildResponse(
-  { session, pace }: SessionStep,
+  { session, clock }: SessionStep,
   acknowledged: readonly Acknowledged[],
   { image, connection, shares }: HandlerContext,
 ): Steps<Response> {
   const hints = new LeaderHints(image(), connection.listenerName)
   const responses: { topicId: TopicId; partitions: PartitionResponse[] }[] = []
-  let count = 0
+  const pace = new Pace(clock, acknowledged.length)
   // The partitions of a topic are consecutive, because `requestedPartitions` groups them.
   for (const each of acknowledged) {
     let topic = responses.at(-1)
@@ -60,7 +58,7 @@ function* buildResponse(
       ...each.outcome,
       currentLeader: currentLeaderOf(each, each.outcome.errorCode, hints),
     })
-    if (pace.endsStep(++count)) yield
+    if (pace.endsStep()) yield
   }
   return {
     errorCode: errorCodes.NONE,

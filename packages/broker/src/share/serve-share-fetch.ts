@@ -1,8 +1,7 @@
 /** The steps of a ShareFetch request. `78-share-fetch.ts` describes its behavior. */
-import { configLimits, type Steps, TopicPartitionMap, type TopicId } from '@trimaran/common'
+import { configLimits, Pace, type Steps, TopicPartitionMap, type TopicId } from '@trimaran/common'
 import { type apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
 import type { PartitionName } from '@trimaran/replication'
-import { FetchPace } from '../fetch/fetch-job.ts'
 import type { Delivery, ShareFetchLimits } from './share-fetch.ts'
 import {
   deliveryWithoutRecords,
@@ -62,8 +61,7 @@ interface SessionFetch extends SessionStep {
 export function* serveShareFetch(request: Request, context: HandlerContext): Sliced<Response> {
   const { shares, connection, clock } = context
   if (!hasMemberId(request)) return missingMemberResponse
-  const pace = new FetchPace(clock)
-  const requested = yield* requestedPartitions(request, pace)
+  const requested = yield* requestedPartitions(request, clock)
   const withAcknowledgements = requested.filter(({ batches }) => batches.length > 0)
   const problem = validateRequest(request, withAcknowledgements)
   if (problem !== null) return failedRequest(errorCodes.INVALID_REQUEST, problem)
@@ -72,7 +70,7 @@ export function* serveShareFetch(request: Request, context: HandlerContext): Sli
   if (session === errorCodes.SHARE_SESSION_LIMIT_REACHED)
     return sessionLimitReached(deadlineMs, context)
   if (typeof session === 'number') return failedRequest(session)
-  const current = { request, session, generation: session.generation, pace }
+  const current = { request, session, generation: session.generation, clock }
   const isClosing = request.shareSessionEpoch === closingEpoch
   if (!isClosing && !(yield* updateSession(current, requested, context)))
     return sessionLimitReached(deadlineMs, context)
@@ -86,7 +84,7 @@ export function* serveShareFetch(request: Request, context: HandlerContext): Sli
   if (isSuperseded(current)) return failedRequest(errorCodes.INVALID_SHARE_SESSION_EPOCH)
   if (isClosing) shares.close(session)
   const plan = yield* planFetch(current, deadlineMs, context)
-  yield* session.leaveForgottenPartitions(pace)
+  yield* session.leaveForgottenPartitions()
   return fetchWhenReady(current, plan, pendingAcks, context)
 }
 
@@ -218,7 +216,7 @@ function* fetch(
   acknowledged: readonly Acknowledged[],
   context: HandlerContext,
 ): Sliced<Response> {
-  const { request, session, pace } = current
+  const { request, session } = current
   if (isSuperseded(current))
     return yield* buildResponse(current, plan.rejected, acknowledged, context)
   function* respond(finishing?: Steps<(Delivery | undefined)[]>): Steps<Response> {
@@ -226,16 +224,17 @@ function* fetch(
     const emptyDelivery =
       request.shareSessionEpoch === openingEpoch ? deliveryWithoutRecords(success) : null
     const fetched = [...plan.rejected]
+    const pace = new Pace(context.clock, plan.fetchable.length)
     for (const [index, each] of plan.fetchable.entries()) {
       const delivery = deliveries?.[index] ?? emptyDelivery
       if (delivery !== null) fetched.push(partitionResult(each, delivery))
-      if (pace.endsStep(index + 1, plan.fetchable.length)) yield
+      if (pace.endsStep()) yield
     }
     return yield* buildResponse(current, fetched, acknowledged, context)
   }
   const limits = fetchLimits(request, session, plan, context)
   if (limits === null) return yield* respond()
-  const completed = yield* session.fetch(plan.fetchable, limits, context.connection, pace)
+  const completed = yield* session.fetch(plan.fetchable, limits, context.connection)
   return completed.then(respond)
 }
 
@@ -269,26 +268,24 @@ function fetchLimits(
 }
 
 function* buildResponse(
-  { session: { groupId }, pace }: SessionFetch,
+  { session: { groupId } }: SessionFetch,
   fetched: readonly PartitionResult[],
   acknowledged: readonly Acknowledged[],
   context: HandlerContext,
 ): Steps<Response> {
   const image = context.image()
   const results = new TopicPartitionMap<PartitionResult>()
-  let count = 0
+  const pace = new Pace(context.clock, Math.max(fetched.length, acknowledged.length))
   for (const each of fetched) {
     results.set(each.topicId, each.partition, each)
     countFetched(image.topicsById.get(each.topicId)?.name ?? null, [each.delivery], context)
-    if (pace.endsStep(++count)) yield
+    if (pace.endsStep()) yield
   }
-  count = 0
   for (const { topicId, partition, outcome } of acknowledged) {
     const delivery = results.get(topicId, partition)?.delivery ?? deliveryWithoutRecords(success)
     results.set(topicId, partition, { topicId, partition, delivery, acknowledged: outcome })
-    if (pace.endsStep(++count)) yield
+    if (pace.endsStep()) yield
   }
-  count = 0
   const hints = new LeaderHints(image, context.connection.listenerName)
   const responses: { topicId: TopicId; partitions: PartitionResponse[] }[] = []
   for (const each of results.values()) {
@@ -306,7 +303,7 @@ function* buildResponse(
         hints,
       ),
     })
-    if (pace.endsStep(++count)) yield
+    if (pace.endsStep()) yield
   }
   return {
     errorCode: errorCodes.NONE,

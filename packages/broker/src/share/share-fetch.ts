@@ -1,4 +1,4 @@
-import { emptyBytes, freeBuffer, type Steps, type Timer } from '@trimaran/common'
+import { emptyBytes, freeBuffer, isWide, Pace, type Steps, type Timer } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import {
   memoryWaitMinMs,
@@ -7,7 +7,6 @@ import {
   type Isolation,
   type Requester,
 } from '@trimaran/replication'
-import type { FetchPace } from '../fetch/fetch-job.ts'
 import type { ShareContext } from './context.ts'
 import { parseBatches, type ReadBatch } from '../fetch/read-batches.ts'
 import { extractAcquiredBatches } from './log-batches.ts'
@@ -80,7 +79,7 @@ export class ShareFetch implements Waiter {
   readonly #limits: ShareFetchLimits
   readonly #requester: Requester
   readonly #partitions: readonly SharePartition[]
-  readonly #pace: FetchPace
+  readonly #pace: Pace
   /** The partitions that may have something new for a wide fetch. Null if it is not wide. */
   readonly #changed: Set<SharePartition> | null
   readonly #deliveries = new Map<SharePartition, Delivery>()
@@ -98,16 +97,16 @@ export class ShareFetch implements Waiter {
   /** The partitions are served in their order. */
   constructor(
     context: ShareContext,
-    member: { readonly memberId: string; readonly requester: Requester; readonly pace: FetchPace },
+    member: { readonly memberId: string; readonly requester: Requester },
     partitions: readonly SharePartition[],
     limits: ShareFetchLimits,
   ) {
     this.#context = context
     this.#memberId = member.memberId
     this.#requester = member.requester
-    this.#pace = member.pace
+    this.#pace = new Pace(context.clock, partitions.length)
     this.#partitions = partitions
-    this.#changed = member.pace.isWide(partitions.length) ? new Set() : null
+    this.#changed = this.#pace.isWide ? new Set() : null
     this.#limits = limits
   }
 
@@ -115,13 +114,12 @@ export class ShareFetch implements Waiter {
   *start(): Steps<Promise<void>> {
     const { clock, timers } = this.#context
     const { deadlineMs } = this.#limits
-    let count = 0
     for (const partition of this.#partitions) {
       // The partitions of a closed session must not be loaded again.
       if (this.#isAbandoned) break
       partition.waiters.add(this)
       if (this.#changed !== null && this.#hasNews(partition)) this.#changed.add(partition)
-      if (this.#pace.endsStep(++count, this.#partitions.length)) yield
+      if (this.#pace.endsStep()) yield
     }
     this.#isExpired ||= deadlineMs <= clock.monotonicMs()
     this.#phase = 'waiting'
@@ -139,7 +137,8 @@ export class ShareFetch implements Waiter {
       const delivery = this.#deliveries.get(partition)
       partition.waiters.delete(this)
       stalls.onShareFetch(partition.key, partition.lacksState && delivery === undefined)
-      if (this.#pace.endsStep(deliveries.push(delivery), this.#partitions.length)) yield
+      deliveries.push(delivery)
+      if (this.#pace.endsStep()) yield
     }
     return deliveries
   }
@@ -216,12 +215,12 @@ export class ShareFetch implements Waiter {
     if (this.#changed === null) return this.#partitions
     const candidates = new Set<SharePartition>()
     for (const partition of this.#changed) {
-      if (this.#pace.isWide(candidates.size)) break
+      if (isWide(this.#context.clock, candidates.size)) break
       if (this.#hasNews(partition)) candidates.add(partition)
       else this.#changed.delete(partition)
     }
     for (const partition of this.#triedRanges.keys()) {
-      if (this.#pace.isWide(candidates.size)) break
+      if (isWide(this.#context.clock, candidates.size)) break
       candidates.add(partition)
     }
     return candidates
@@ -353,7 +352,7 @@ export class ShareFetch implements Waiter {
     let sizeBytes = 0
     for (const { records } of results) sizeBytes += records.length
     if (this.#mustRespond || sizeBytes >= this.#limits.minBytes) return true
-    if (this.#pace.isWide(reads.length)) return true
+    if (isWide(this.#context.clock, reads.length)) return true
     return reads.some(
       ({ range }, index) => (allBatches[index]?.at(-1)?.last ?? Infinity) < range.endOffset - 1,
     )

@@ -1,4 +1,5 @@
 import {
+  isWide,
   TopicPartitionMap,
   type EmitEvent,
   must,
@@ -22,7 +23,6 @@ import { errorCodes } from '@trimaran/protocol'
 import type { PartitionName, Requester } from '@trimaran/replication'
 import type { DeadLetterServices, DeadLetterStall } from '../dead-letters/context.ts'
 import { DeadLetterQueues } from '../dead-letters.lazy.ts'
-import { FetchPace } from '../fetch/fetch-job.ts'
 import type { ShareState } from '../share-state/share-state.ts'
 import type { ShareContext } from './context.ts'
 import { PoisonEvents } from './poison-events.ts'
@@ -154,7 +154,7 @@ export class ShareLeader {
     const { clock } = this.#context
     const pending = leaving.get(memberId)
     if (pending !== undefined) for (const partition of partitions) pending.add(partition)
-    else if (new FetchPace(clock).isWide(partitions.size)) {
+    else if (isWide(clock, partitions.size)) {
       leaving.set(memberId, partitions)
       schedulerOf(clock).start({ name: 'share session close' }, leaveInSteps(leaving, memberId))
     } else for (const partition of partitions) partition.leave(memberId)

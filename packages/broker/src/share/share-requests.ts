@@ -1,9 +1,8 @@
 /** Helpers shared by ShareFetch and ShareAcknowledge. */
-import { TopicPartitionMap, keyLengthMax, type Steps } from '@trimaran/common'
+import { type Clock, Pace, TopicPartitionMap, keyLengthMax, type Steps } from '@trimaran/common'
 import { readOnlyReason } from '@trimaran/metadata'
 import { type apis, errorCodes, type RequestOf } from '@trimaran/protocol'
 import type { CurrentLeader, PartitionName } from '@trimaran/replication'
-import type { FetchPace } from '../fetch/fetch-job.ts'
 import type { AcknowledgementBatch } from './acknowledgements.ts'
 import {
   parseAcknowledgements,
@@ -14,7 +13,7 @@ import {
 import type { SessionRequest } from './share-leader.ts'
 import type { ShareSession } from './share-session.ts'
 import type { ShareResult } from './window.ts'
-import { type LeaderHints, partitionOf } from '../metadata/topics.ts'
+import { countPartitions, type LeaderHints, partitionOf } from '../metadata/topics.ts'
 import type { HandlerContext } from '../dispatch/context.ts'
 import { failedRequest } from './share-access.ts'
 
@@ -42,16 +41,16 @@ export interface RequestedPartition extends PartitionName {
 /** Lists the request's partitions, merging duplicates. */
 export function* requestedPartitions(
   { topics }: Request,
-  pace: FetchPace,
+  clock: Clock,
 ): Steps<RequestedPartition[]> {
   const requested = new TopicPartitionMap<RequestedPartition>()
-  let count = 0
+  const pace = new Pace(clock, countPartitions(topics))
   for (const { topicId, partitions } of topics) {
     for (const { partitionIndex: partition, acknowledgementBatches } of partitions) {
       const merged = requested.get(topicId, partition) ?? { topicId, partition, batches: [] }
       requested.set(topicId, partition, merged)
       for (const batch of acknowledgementBatches) merged.batches.push(batch)
-      if (pace.endsStep(++count)) yield
+      if (pace.endsStep()) yield
     }
   }
   return [...requested.values()]
@@ -76,7 +75,7 @@ export function partitionError(
 export interface SessionStep {
   readonly session: ShareSession
   readonly generation: number
-  readonly pace: FetchPace
+  readonly clock: Clock
 }
 
 /** True if the session has closed, or a newer request has superseded this one. */
@@ -92,8 +91,7 @@ export function* changeInSteps(
   count: number,
   change: (start: number, end: number) => void,
 ): Steps {
-  const { pace } = current
-  const stepSize = pace.isWide(count) ? pace.partitionsPerStep : count
+  const { stepSize } = new Pace(current.clock, count)
   for (let start = 0; start < count; start += stepSize) {
     if (start > 0) yield
     if (isSuperseded(current)) return

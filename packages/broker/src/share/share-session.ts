@@ -1,6 +1,5 @@
-import { TopicPartitionMap, must, type Steps } from '@trimaran/common'
+import { Pace, TopicPartitionMap, must, type Steps } from '@trimaran/common'
 import type { PartitionName, Requester } from '@trimaran/replication'
-import type { FetchPace } from '../fetch/fetch-job.ts'
 import type { ShareContext } from './context.ts'
 import { type Delivery, ShareFetch, type ShareFetchLimits } from './share-fetch.ts'
 import type { SharePartition } from './share-partition.ts'
@@ -85,14 +84,14 @@ export class ShareSession {
   }
 
   /** Leaves the forgotten partitions in which the member no longer holds locks. */
-  *leaveForgottenPartitions(pace: FetchPace): Steps {
-    let count = 0
+  *leaveForgottenPartitions(): Steps {
+    const pace = new Pace(this.#context.clock, this.#leaving.size)
     for (const partition of this.#leaving) {
       if (partition.window?.hasLocksOf(this.memberId) !== true) {
         this.#leaving.delete(partition)
         partition.leave(this.memberId)
       }
-      if (pace.endsStep(++count)) yield
+      if (pace.endsStep()) yield
     }
   }
 
@@ -113,14 +112,13 @@ export class ShareSession {
     partitions: readonly SessionPartition[],
     limits: ShareFetchLimits,
     requester: Requester,
-    pace: FetchPace,
   ): Steps<Promise<Steps<(Delivery | undefined)[]>>> {
     const joined = partitions.map(each =>
       must(each.joined, 'cannot fetch from a share partition before joining it'),
     )
     const fetch = new ShareFetch(
       this.#context,
-      { memberId: this.memberId, requester, pace },
+      { memberId: this.memberId, requester },
       joined,
       limits,
     )

@@ -12,6 +12,7 @@ import {
   type Clock,
   type LogEvent,
   noEpoch,
+  type Pace,
   runToCompletion,
   type Steps,
   type TopicId,
@@ -48,9 +49,8 @@ export interface VerificationRequest {
 
 export interface VerificationJob {
   readonly client: { readonly closed: boolean }
+  readonly pace: Pace
   run<Result>(steps: Steps<Result>): Result | Promise<Result>
-  /** Counts one partition, and returns true if the step is over. */
-  endsStep(): boolean
 }
 
 const run = <Result>(
@@ -148,7 +148,7 @@ export class Verification {
     const results: VerificationResult[] = []
     for (const part of request.partitions) {
       results.push(check(part, results.length))
-      if (request.job?.endsStep() === true) yield
+      if (request.job?.pace.endsStep() === true) yield
     }
     // An abandoned request must not add its partitions to the producer's next transaction.
     if (request.job?.client.closed === true) return results.fill(abandonedRejection)
@@ -168,7 +168,7 @@ export class Verification {
       const hosted = this.#options.replicas.partition(part.topicId, part.partition)
       if (part.header && hasBatches(hosted, producerId))
         this.#firstSequences.forget(part, part.header)
-      if (job?.endsStep() === true) yield
+      if (job?.pace.endsStep() === true) yield
     }
   }
 
@@ -219,7 +219,7 @@ export class Verification {
       results[index] = rejection(code, request)
       const fields = { topic, partition, producerId, producerEpoch, error: errorInfo(code).name }
       this.#options.logEvent('debug', 'verification rejected', fields)
-      if (job?.endsStep() === true) yield
+      if (job?.pace.endsStep() === true) yield
     }
     return results
   }

@@ -1,3 +1,5 @@
+import type { Clock } from '../ports/ports.ts'
+
 /** A computation that yields after each unit of work, so that its caller can interrupt it. */
 export type Steps<Result = void> = Generator<void, Result>
 
@@ -82,6 +84,40 @@ export class StepCounter {
     this.#total += operations
     if (this.#total < this.#stepEnd) return false
     this.#stepEnd = this.#total + operationsPerStep
+    return true
+  }
+}
+
+/**
+ * A produce of fewer partitions delays others by about 4 ms at most, whereas dividing it would cost
+ * a fifth of its replicated throughput. Fetches and offset commits of this size take less time.
+ */
+const widePartitionsMin = 256
+
+/**
+ * True if a request has so many partitions that it is divided into steps. A simulated clock with
+ * short slices makes small requests wide too.
+ */
+export const isWide = (clock: Clock, partitionCount: number): boolean =>
+  partitionCount >= Math.min(widePartitionsMin, 2 * (clock.sliceSteps?.() ?? Infinity))
+
+/** Tells the passes over a request's partitions when to yield, which is never unless it is wide. */
+export class Pace {
+  readonly isWide: boolean
+  /** The partitions per step. It is infinite unless the request is wide. */
+  readonly stepSize: number
+  #size = 0
+
+  constructor(clock: Clock, partitionCount: number, stepSize = 32) {
+    this.isWide = isWide(clock, partitionCount)
+    this.stepSize = this.isWide ? Math.min(stepSize, clock.sliceSteps?.() ?? Infinity) : Infinity
+  }
+
+  /** Counts a partition, or work that equals several. Returns true if the pass must yield. */
+  endsStep(partitionCount = 1): boolean {
+    this.#size += partitionCount
+    if (this.#size < this.stepSize) return false
+    this.#size = 0
     return true
   }
 }

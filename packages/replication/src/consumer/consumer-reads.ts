@@ -1,5 +1,4 @@
 import {
-  awaited,
   type BrokerId,
   ClusterError,
   emptyBytes,
@@ -8,7 +7,6 @@ import {
   type Offset,
   runToCompletion,
   type Steps,
-  type Task,
   type TimerQueue,
   type TopicId,
   isBytes,
@@ -124,45 +122,40 @@ export class ConsumerReads {
   }
 
   #retry(fetch: DelayedFetch): AttemptResult | Promise<AttemptResult> {
-    const { request, requester } = fetch
-    if (request.job !== undefined)
-      return runFetchPass<AttemptResult>(this.#context.clock, request, this.#retryWide(fetch), [])
-    // The attempt follows the file reads synchronously, so that the logs cannot change in between.
-    const respond = (fitted: FittedRequest, files: LoadedReads): AttemptResult =>
-      runToCompletion(this.#attempt(toAttempt(fitted, files), fetch.mustComplete, requester))
-    return runToCompletion(this.#load(fetch, respond))
+    return runFetchPass(this.#context.clock, fetch.request, this.#loadAndAttempt(fetch), [])
   }
 
-  /**
-   * A partition can change after its step, so a fetch may wait only after an attempt during which
-   * it has watched all partitions. One that will probably find records saves the cost of watching.
-   */
-  *#retryWide(fetch: DelayedFetch): Task<AttemptResult> {
+  /** Reserves memory, reads the files that the next attempt needs, and makes that attempt. */
+  *#loadAndAttempt(fetch: DelayedFetch): Steps<AttemptResult | Promise<AttemptResult>> {
     const { request, requester } = fetch
-    const hasRecords = ({ topicId, partition, fetchOffset }: FetchPartition): boolean =>
-      fetchOffset < (this.#context.table.get(topicId, partition)?.highWatermark ?? Infinity)
-    const mustWatch = fetch.partitionWaiters === null && !fetch.mustComplete
-    if (mustWatch && !(yield* somePartition(request, hasRecords)))
-      yield* this.purgatory.watch(fetch)
-    const attempt = yield* awaited(yield* this.#load(fetch, toAttempt))
-    const results = yield* this.#attempt(attempt, fetch.mustComplete, requester)
-    if (results !== null) return results
-    if (fetch.partitionWaiters === null || attempt.hasMissedRead) fetch.reading = 'woken'
-    if (fetch.partitionWaiters === null) yield* this.purgatory.watch(fetch)
-    return null
-  }
-
-  /** Reserves memory, and reads the files that the next attempt needs. */
-  *#load<T>(
-    fetch: DelayedFetch,
-    respond: (fitted: FittedRequest, files: LoadedReads) => T,
-  ): Steps<T | Promise<T>> {
-    const { request, requester } = fetch
+    // A wide fetch that will probably find records saves the cost of watching its partitions.
+    if (fetch.partitionWaiters === null && !fetch.mustComplete) {
+      const hasRecords = ({ topicId, partition, fetchOffset }: FetchPartition): boolean =>
+        fetchOffset < (this.#context.table.get(topicId, partition)?.highWatermark ?? Infinity)
+      if (!(yield* somePartition(request, hasRecords))) yield* this.purgatory.watch(fetch)
+    }
     const reserveMemory = (): FittedRequest =>
       reserveFetchMemory(request, requester, () => this.purgatory.wakeFetch(fetch))
     const diskReads = yield* this.#files.plan(request)
-    if (diskReads.length === 0) return respond(reserveMemory(), nothingLoaded)
-    return yield* this.#files.load(fetch, diskReads, reserveMemory, respond)
+    if (diskReads.length === 0)
+      return yield* this.#attemptOrWatch(fetch, toAttempt(reserveMemory(), nothingLoaded))
+    // A small fetch continues synchronously after its file reads, so its logs cannot change first.
+    return yield* this.#files.load(fetch, diskReads, reserveMemory, (fitted, files) => {
+      const pass = this.#attemptOrWatch(fetch, toAttempt(fitted, files))
+      return runFetchPass(this.#context.clock, request, pass, [])
+    })
+  }
+
+  /**
+   * A partition of a wide fetch can change after its step, so the fetch may wait only after an
+   * attempt during which it has watched all partitions. A small fetch always watches them.
+   */
+  *#attemptOrWatch(fetch: DelayedFetch, attempt: Attempt): Steps<AttemptResult> {
+    const results = yield* this.#attempt(attempt, fetch.mustComplete, fetch.requester)
+    if (results !== null || fetch.request.job === undefined) return results
+    if (fetch.partitionWaiters === null || attempt.hasMissedRead) fetch.reading = 'woken'
+    if (fetch.partitionWaiters === null) yield* this.purgatory.watch(fetch)
+    return null
   }
 
   /**
@@ -307,10 +300,11 @@ export class ConsumerReads {
   ): Steps<AttemptResult> {
     const { request, results, hasCapacity } = attempt
     const { partitions, job } = request
-    this.#readNext(attempt, job?.partitionsPerStep ?? partitions.length)
-    while (job !== undefined && results.length < partitions.length) {
+    const stepSize = job?.pace.stepSize ?? partitions.length
+    this.#readNext(attempt, stepSize)
+    while (results.length < partitions.length) {
       yield
-      this.#readNext(attempt, job.partitionsPerStep)
+      this.#readNext(attempt, stepSize)
     }
     const { tiering } = this.#context
     // Records from tiered storage do not wait for `minBytes`, because they could be evicted from

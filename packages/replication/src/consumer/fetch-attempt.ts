@@ -3,7 +3,6 @@ import { offsetAfter } from '@trimaran/log'
 import type { FetchResult } from '../types.ts'
 import type { FittedRequest } from './fetch-memory.ts'
 import { visibleEndOffset } from './fetch-source.ts'
-import { endsStep } from './fetch-steps.ts'
 import type { LoadedReads } from './file-fetches.ts'
 
 /**
@@ -68,7 +67,7 @@ export function* hasBacklog({ request, files, isReduced, results }: Attempt): St
     if (hasMore && isReduced === true) return true
     availableBytes += Math.max(result.records.length, hasMore ? part.maxBytes : 0)
     allHaveMore &&= hasMore
-    if (endsStep(request, index + 1)) yield
+    if (request.job?.pace.endsStep() === true) yield
   }
   return allHaveMore || availableBytes >= request.minBytes
 }

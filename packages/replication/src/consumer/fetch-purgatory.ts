@@ -11,7 +11,6 @@ import type { PartitionTable } from '../partition-table.ts'
 import type { DelayedFetch, PartitionWaiters } from '../partition-waiters.ts'
 import type { Partition } from '../partition.ts'
 import type { FetchPartition, FetchRequest, FetchResult, Requester } from '../types.ts'
-import { endsStep } from './fetch-steps.ts'
 
 interface PurgatoryContext {
   readonly clock: Clock
@@ -99,7 +98,7 @@ export class FetchPurgatory {
         waiters.addFetch(fetch)
         watched.push(waiters)
       }
-      if (endsStep(request, index + 1)) yield
+      if (request.job?.pace.endsStep() === true) yield
     }
   }
 

@@ -5,40 +5,34 @@ import {
   runToCompletion,
   schedulerOf,
   type Steps,
-  type Task,
 } from '@trimaran/common'
 import type { FetchPartition, FetchRequest } from '../types.ts'
-
-/** True if a pass must yield after `count` partitions. */
-export const endsStep = ({ job }: FetchRequest, count: number): boolean =>
-  job !== undefined && count % job.partitionsPerStep === 0
 
 /** Like `Array.some`. */
 export function* somePartition(
   request: FetchRequest,
-  predicate: (part: FetchPartition, index: number) => boolean,
+  predicate: (part: FetchPartition) => boolean,
 ): Steps<boolean> {
-  let count = 0
   for (const part of request.partitions) {
-    if (predicate(part, count)) return true
-    if (endsStep(request, ++count)) yield
+    if (predicate(part)) return true
+    if (request.job?.pace.endsStep() === true) yield
   }
   return false
 }
 
 /**
- * Returns a promise only for a wide fetch. Its first slice is queued too, because one append can
- * wake many fetches.
+ * Runs the pass of a small fetch at once. For a wide fetch, even the first slice is queued, because
+ * one append can wake many fetches.
  */
 export function runFetchPass<Result>(
   clock: Clock,
   { job }: FetchRequest,
-  pass: Task<Result>,
+  pass: Steps<Result | Promise<Result>>,
   resultIfCancelled: Result,
 ): Result | Promise<Result> {
-  if (job === undefined) return runToCompletion(pass as Steps<Result>)
+  if (job === undefined) return runToCompletion(pass)
   return schedulerOf(clock)
-    .enqueue(job, pass)
+    .enqueue(job, pass as Steps<Result>)
     .catch((error: unknown) => {
       if (error instanceof JobCancelled) return resultIfCancelled
       throw error

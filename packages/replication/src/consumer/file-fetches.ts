@@ -6,7 +6,7 @@ import type { StalledDirs } from '../disks/stalled-dirs.ts'
 import type { FetchPartition, FetchRequest, Requester } from '../types.ts'
 import { CatchUpTracker } from './catch-up-tracker.ts'
 import type { FittedRequest } from './fetch-memory.ts'
-import { endsStep, runFetchPass } from './fetch-steps.ts'
+import { runFetchPass } from './fetch-steps.ts'
 import { RegionReadahead } from './region-readahead.ts'
 import {
   type DiskRead,
@@ -77,7 +77,7 @@ export class FileFetches {
     let totalBytes = planFactor * totalBytesMaxOf(request)
     let memoryBytes = planFactor * request.maxBytes
     for (let index = 0; index < request.partitions.length; index++) {
-      if (endsStep(request, index + 1)) yield
+      if (request.job?.pace.endsStep() === true) yield
       const part = request.partitions[index] as FetchPartition
       const read = this.#findDiskRead(part, request)
       if (read === null || loaded?.get(part)?.isValidFor(read.log) === true) continue
@@ -105,7 +105,7 @@ export class FileFetches {
     pending: PendingFetch,
     planned: DiskRead[],
     reserveMemory: () => FittedRequest,
-    respond: (fitted: FittedRequest, loaded: LoadedReads) => T,
+    respond: (fitted: FittedRequest, loaded: LoadedReads) => T | Promise<T>,
   ): Steps<Promise<T>> {
     if (!planned.some(isCold)) return this.#load(pending, reserveMemory(), respond, planned)
     const { clock, bulkReads } = this.#context
@@ -143,10 +143,10 @@ export class FileFetches {
     while (++index < partitions.length) {
       const read = this.#findDiskRead(partitions[index] as FetchPartition, request)
       if (read !== null && isCold(read)) reads.push(read)
-      if (endsStep(request, index)) yield
+      if (request.job?.pace.endsStep() === true) yield
     }
     const check = this.#catchUp.isTooSlow(requester, reads, nowMs)
-    return yield* inSlices(check, request.job?.partitionsPerStep ?? Infinity)
+    return yield* inSlices(check, request.job?.pace.stepSize ?? Infinity)
   }
 
   /** Returns when the load of a fetch, or the queue ahead of it, last made progress. */
@@ -158,7 +158,7 @@ export class FileFetches {
   async #load<T>(
     pending: PendingFetch,
     fitted: FittedRequest,
-    respond: (fitted: FittedRequest, loaded: LoadedReads) => T,
+    respond: (fitted: FittedRequest, loaded: LoadedReads) => T | Promise<T>,
     planned: DiskRead[] | Promise<DiskRead[]>,
   ): Promise<T> {
     const { requester } = pending

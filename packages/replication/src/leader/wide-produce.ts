@@ -3,7 +3,7 @@
  * have to open or create a file. The queues for that work are FIFO, so a wide produce enters them
  * in chunks, and another client's append waits for one or two chunks instead of the whole request.
  */
-import type { Clock } from '@trimaran/common'
+import { type Clock, isWide } from '@trimaran/common'
 import type { Services } from '../services.ts'
 import { WriteWindow } from '../wide-produce.lazy.ts'
 
@@ -18,16 +18,9 @@ const writeWaitMaxMs = { severalDirectories: 500, oneDirectory: 5_000 }
 /** Covers a producer that writes once per second. */
 const contentionMs = 2_000
 
-/** The appends per chunk. A simulated clock lowers it, so that small requests are wide too. */
+/** The appends per chunk. A simulated clock lowers it, so that small requests have several. */
 export const chunkSizeOf = (clock: Clock): number =>
   Math.min(chunkSizeMax, clock.sliceSteps?.() ?? Infinity)
-
-/**
- * A smaller request delays others by about 4 ms at most, whereas chunks would cost it a fifth of
- * its replicated throughput.
- */
-export const widePartitionsMin = (clock: Clock): number =>
-  Math.min(4 * chunkSizeMax, 2 * (clock.sliceSteps?.() ?? Infinity))
 
 /**
  * Tracks whether wide produces have to share the node. Small chunks and short time slices keep
@@ -57,7 +50,7 @@ export class WideProduces {
   /** Records a produce, and returns its window if it is wide. A coordinator's has no client. */
   begin(partitionCount: number, timeoutMs: number, client?: object): WriteWindow | null {
     const { clock, jbod } = this.#context
-    if (client !== undefined && partitionCount >= widePartitionsMin(clock)) {
+    if (client !== undefined && isWide(clock, partitionCount)) {
       // The requests of a wide producer vary in size, and must not count as its own competition.
       this.#wideClients.add(client)
       if (this.#lastSmallClient === client) this.#lastSmallMs = -Infinity

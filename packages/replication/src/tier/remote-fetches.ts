@@ -11,7 +11,7 @@ import type {
 } from '@trimaran/tiering/read/remote-reader'
 import { type ConsumerReads, copyIfSparse } from '../consumer/consumer-reads.ts'
 import { localReadStart, type RemoteRecords, type SourceResult } from '../consumer/fetch-source.ts'
-import { endsStep, somePartition } from '../consumer/fetch-steps.ts'
+import { somePartition } from '../consumer/fetch-steps.ts'
 import type { PartitionTable } from '../partition-table.ts'
 import type { Partition } from '../partition.ts'
 import type { FetchPartition, FetchRequest, FetchResult } from '../types.ts'
@@ -111,10 +111,10 @@ export class RemoteFetches implements RemoteRecords {
         partitions.push({ hasRecords, position: () => this.#requestedRemotePosition(requested) })
         hasRemoteRecords ||= hasRecords
       }
-      if (endsStep(request, index + 1)) yield
+      if (request.job?.pace.endsStep() === true) yield
     }
     if (partitions.length > 0)
-      yield* inSlices(this.#reader.prefetch(partitions), request.job?.partitionsPerStep ?? Infinity)
+      yield* inSlices(this.#reader.prefetch(partitions), request.job?.pace.stepSize ?? Infinity)
     return hasRemoteRecords
   }
 
