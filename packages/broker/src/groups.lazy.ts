@@ -1,4 +1,4 @@
 /** Consumer groups. The built package loads this on first use. */
 export { deleteOffsets } from './groups/deleted-offsets.ts'
 export { failAllPartitions, fetchOffsets } from './groups/fetched-offsets.ts'
-export { commitInSteps } from './groups/large-commits.ts'
+export { commitOffsets, rejectOffsets } from './groups/offset-commits.ts'

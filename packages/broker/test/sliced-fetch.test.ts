@@ -42,8 +42,8 @@ const sizesOf = response => partitionsOf(response).map(({ records }) => records.
 const codesOf = response => partitionsOf(response).map(({ errorCode }) => errorCode)
 
 test.each([
-  [511, 0],
-  [512, 1],
+  [255, 0],
+  [256, 1],
 ])('a fetch of %i partitions queues %i jobs', async (count, jobCount) => {
   const { append, fetch } = await newTopic()
   await cluster.runSlices(append(0))
@@ -228,7 +228,7 @@ test('a fetch whose client leaves at any step stops, and retains nothing', async
   expect([...holders]).toEqual(['RequestJob', 'FetchJob'])
 })
 
-test.each([511, 512])(
+test.each([255, 256])(
   'an internal error in a fetch of %i partitions closes only its connection',
   async count => {
     allowInternalErrors(/a bug/)

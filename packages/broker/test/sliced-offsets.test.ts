@@ -1,3 +1,4 @@
+import { runToCompletion } from '@trimaran/common'
 import { flushMicrotasks } from '@trimaran/common/testing/sim-clock'
 import { consumerOffsetsTopic } from '@trimaran/metadata'
 import { apis, errorCodes } from '@trimaran/protocol'
@@ -79,10 +80,17 @@ test('a large commit is encoded in steps, and is written as one batch', async ()
 
 test('a small commit is written in its first slice', async () => {
   const { log } = cluster.broker(1).replicas.partition(cluster.topic(consumerOffsetsTopic).id, 0)
-  cluster.clock.stepsPerSlice = 16
-  const response = commit(7, { partitions: indexes.slice(0, 100) })
-  expect(log.logEndOffset).toBe(100)
+  cluster.clock.stepsPerSlice = 128
+  const response = commit(7, { partitions: indexes.slice(0, 254) })
+  expect(log.logEndOffset).toBe(254)
   await settles(cluster, response)
+})
+
+test('a small commit is stored although its client has left', async () => {
+  const client = cluster.client()
+  client.connection.close()
+  await codesOf(commit(7, { client, partitions: [0] }))
+  expect(storedOffsets()).toEqual([7])
 })
 
 const mirror = { sourceClusterId: 'source', state: 'frozen', revision: 1, details: '' }
@@ -132,7 +140,8 @@ test.for([
   const client = cluster.client()
   cluster.clock.stepsPerSlice = 1
   const response = commit(7, { client })
-  await iterate(100)
+  // The offsets have been validated, and are being encoded.
+  await iterate(indexes.length + 100)
   cluster.clock.stepsPerSlice = Infinity
   change(client)
   expect(new Set(await codesOf(response))).toEqual(new Set([errorCodes[error]]))
@@ -146,7 +155,8 @@ test('a commit stops encoding once it exceeds the maximum batch size', async () 
   cluster.clock.stepsPerSlice = 1
   const onResponse = vi.fn<(response: unknown) => unknown>(response => response)
   const response = commit(7).then(onResponse)
-  await iterate(100)
+  // The validation and the response each take one step per partition.
+  await iterate(2 * indexes.length + 100)
   expect(onResponse).toHaveBeenCalled()
   expect(new Set(await codesOf(response))).toEqual(new Set([errorCodes.INVALID_COMMIT_OFFSET_SIZE]))
   expect(storedOffsets()).toEqual([])
@@ -173,7 +183,7 @@ test('OffsetFetch converts a snapshot of a large topic in several steps', async 
   const response = cluster.client().call(apis.offsetFetch, 7, { groupId: 'g', topics: null })
   for (let step = 0; step < 100; step++) if (convertedCount === 0) await iterate(1)
   expect(convertedCount).toBe(64)
-  await groups.commitOffsets({
+  const preparing = groups.prepareCommit({
     groupId: 'g',
     generationId: -1,
     memberId: '',
@@ -191,6 +201,7 @@ test('OffsetFetch converts a snapshot of a large topic in several steps', async 
       },
     ],
   })
+  await runToCompletion(preparing)()
   expect(storedOffsets().at(-1)).toBe(8)
   expect(convertedCount).toBe(64)
   const { topics } = await settles(cluster, response)

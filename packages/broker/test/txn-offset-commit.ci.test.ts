@@ -249,8 +249,8 @@ test('a large commit is rejected if its transaction ends between its steps', asy
   await stage(3, 6)
   const prepareCommit = groups().prepareCommit.bind(groups())
   const { promise: ended, resolve } = Promise.withResolvers<void>()
-  const prepare = vi.spyOn(groups(), 'prepareCommit').mockImplementation(function* (request) {
-    const commit = yield* prepareCommit(request)
+  const prepare = vi.spyOn(groups(), 'prepareCommit').mockImplementation(function* (...args) {
+    const commit = yield* prepareCommit(...args)
     yield ended
     return commit
   })

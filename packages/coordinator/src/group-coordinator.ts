@@ -3,6 +3,7 @@ import {
   type EmitEvent,
   type LeaderEpoch,
   type LogEvent,
+  Pace,
   type Random,
   runToCompletion,
   type Steps,
@@ -26,7 +27,6 @@ import {
   validateOffsetFetch,
   validateTransactionalOffsetCommit,
   commitError,
-  commitRecords,
   deleteGroup,
   deleteOffsets,
   failedCommit,
@@ -258,20 +258,20 @@ export class GroupCoordinator {
     )
   }
 
-  commitOffsets(request: CommitOffsetsRequest): Promise<CommitOffsetsResponse> {
-    return this.#commit(request)
-  }
-
   /**
-   * Encodes a large commit in steps, which neither read nor change its group. The returned function
-   * performs all checks of the coordinator, and the write.
+   * Encodes a commit in steps, which neither read nor change its group. The returned function
+   * performs all checks of the coordinator, and the write. The offsets of a transaction stay
+   * pending until its marker is written. Without `pace`, there is only one step.
    */
-  *prepareCommit(request: AnyCommitRequest): Steps<() => Promise<CommitOffsetsResponse>> {
+  *prepareCommit(
+    request: AnyCommitRequest,
+    pace = new Pace(this.#options.clock, 0),
+  ): Steps<() => Promise<CommitOffsetsResponse>> {
     const { config, clock, log } = this.#options
     // A record's key cannot hold such an ID.
-    if (isTooLong(request.groupId)) return () => this.#commit(request)
+    if (isTooLong(request.groupId)) return () => this.#commit(request, null)
     const batchBytesMax = log.batchBytesMax?.() ?? Infinity
-    const prepared = yield* prepareCommit(request, config, clock.wallMs(), batchBytesMax)
+    const prepared = yield* prepareCommit(request, config, clock.wallMs(), batchBytesMax, pace)
     return () => this.#commit(request, prepared)
   }
 
@@ -291,17 +291,12 @@ export class GroupCoordinator {
     return request.producerEpoch < 0 ? errorCodes.INVALID_PRODUCER_EPOCH : errorCodes.NONE
   }
 
-  /** Stores offsets that stay pending until their transaction's marker is written. */
-  commitTransactionalOffsets(request: TransactionalCommitRequest): Promise<CommitOffsetsResponse> {
-    return this.#commit(request)
-  }
-
-  /** `prepared` is null if the records do not fit into a batch. */
+  /** `prepared` is null if the records cannot be encoded as one batch. */
   #commit(
     request: AnyCommitRequest,
-    prepared?: PreparedCommit | null,
+    prepared: PreparedCommit | null,
   ): Promise<CommitOffsetsResponse> {
-    const { config, clock } = this.#options
+    const { config } = this.#options
     const transaction = 'guard' in request ? request : undefined
     const errorResponse = (errorCode: number) => ({ topics: failedCommit(request, errorCode) })
     const idError = isTooLong(request.groupId) ? errorCodes.INVALID_GROUP_ID : errorCodes.NONE
@@ -324,13 +319,12 @@ export class GroupCoordinator {
         reply(errorResponse(errorCodes.INVALID_COMMIT_OFFSET_SIZE))
         return
       }
-      const commit = prepared ?? commitRecords(request, config, clock.wallMs())
-      const { records, topics } = commit
-      if (records.length === 0) {
+      const { topics } = prepared
+      if (prepared.records.length === 0) {
         reply({ topics })
         return
       }
-      shard.writeOffsets(group.groupId, commit, transaction, code =>
+      shard.writeOffsets(group.groupId, prepared, transaction, code =>
         reply(
           code === errorCodes.NONE
             ? { topics }

@@ -10,7 +10,6 @@ export { join, joinRequestError } from './group/join.ts'
 export { heartbeat, leave, sync } from './group/membership.ts'
 export {
   commitError,
-  commitRecords,
   failedCommit,
   fetchOffsets,
   validateOffsetCommit,

@@ -33,7 +33,7 @@ test("a broker that does not lead the group's partition returns NOT_COORDINATOR"
     (await coordinator.syncGroup(syncing())).errorCode,
     (await coordinator.heartbeat(beat)).errorCode,
     (await coordinator.leaveGroup({ groupId: 'g', members })).errorCode,
-    commitCode(await coordinator.commitOffsets(committing(1))),
+    commitCode(await world.sendCommit(committing(1))),
     coordinator.fetchOffsets(request).errorCode,
     coordinator.describeGroup('g').errorCode,
     (await coordinator.deleteGroup('g')).errorCode,
@@ -57,7 +57,7 @@ test('while the partition is loading, only heartbeats succeed', async () => {
   const codes = [
     (await coordinator.joinGroup(joining())).errorCode,
     (await coordinator.syncGroup(syncing())).errorCode,
-    commitCode(await coordinator.commitOffsets(committing(1))),
+    commitCode(await world.sendCommit(committing(1))),
     coordinator.fetchOffsets(request).errorCode,
     coordinator.describeGroup('g').errorCode,
     (await coordinator.deleteGroup('g')).errorCode,
@@ -132,7 +132,7 @@ test('requests that wait when the leadership moves get NOT_COORDINATOR', async (
   const { joined } = await joinWithId(world)
   await world.clock.run(10)
   world.log.faults.delayMs = () => null
-  const committed = world.coordinator.commitOffsets(committing(1, { groupId: 'h' }))
+  const committed = world.sendCommit(committing(1, { groupId: 'h' }))
   world.elect(1, { keepTo: 0 })
   expect(await world.wait(joined)).toMatchObject({ errorCode: errorCodes.NOT_COORDINATOR })
   expect(commitCode(await world.wait(committed))).toBe(errorCodes.NOT_COORDINATOR)
@@ -144,7 +144,7 @@ test('requests that wait when the leadership moves get NOT_COORDINATOR', async (
 test('a coordinator that loses an append and keeps the partition loads it again', async () => {
   const world = await new World().start()
   world.log.faults.delayMs = () => null
-  const committed = world.coordinator.commitOffsets(committing(1))
+  const committed = world.sendCommit(committing(1))
   for (const waiting of world.log.waiting.splice(0)) waiting.settle({ kind: 'unknown' })
   expect(commitCode(await world.wait(committed))).toBe(errorCodes.NOT_COORDINATOR)
   expect(fetched(world)).toBe(errorCodes.COORDINATOR_LOAD_IN_PROGRESS)
@@ -290,7 +290,7 @@ test('a stored group that has a member twice is not served', async () => {
 test('a deletion that waits for a stalled commit leaves no request without a response', async () => {
   const world = await new World().start()
   world.log.faults.delayMs = () => null
-  void world.coordinator.commitOffsets(committing(1))
+  void world.sendCommit(committing(1))
   const deleted = world.coordinator.deleteGroup('g')
   const joined = world.sendJoin()
   const responses = await world.wait(Promise.all([deleted, joined]), 6000)
@@ -309,7 +309,7 @@ test('the check for expired offsets holds up no group that has none', async () =
   const world = await new World({ config: { offsetsRetentionCheckIntervalMs: 100 } }).start()
   await world.commit(1)
   world.log.faults.delayMs = () => null
-  void world.coordinator.commitOffsets(committing(2))
+  void world.sendCommit(committing(2))
   await world.clock.run(200)
   expect((await world.wait(world.sendJoin(), 10)).errorCode).toBe(errorCodes.MEMBER_ID_REQUIRED)
 })

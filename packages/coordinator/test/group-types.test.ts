@@ -137,7 +137,7 @@ test('a share group has no offsets and no classic members, and never expires', a
   const topics = [{ name: 'orders', partitions: [0] }]
   expect([
     await world.commit(1),
-    commitCode(await world.wait(coordinator.commitTransactionalOffsets(transacting(1)))),
+    commitCode(await world.wait(world.sendCommit(transacting(1)))),
     (await world.wait(coordinator.deleteOffsets({ groupId: 'g', topics }))).errorCode,
   ]).toEqual([GROUP_ID_NOT_FOUND, GROUP_ID_NOT_FOUND, GROUP_ID_NOT_FOUND])
   expect(fetch(world, { topics }).topics[0].partitions).toMatchObject([
@@ -172,7 +172,7 @@ test('a consumer group keeps the offsets of its topics, and all for the retentio
 test('an open transaction keeps an empty consumer group, and its offsets survive a change of type (KAFKA-19163, KAFKA-18060)', async () => {
   const world = await start()
   const leave = await joinAs.consumer(world)
-  const commit = world.coordinator.commitTransactionalOffsets(transacting(5))
+  const commit = world.sendCommit(transacting(5))
   expect(commitCode(await world.wait(commit))).toBe(NONE)
   await leave()
   await world.clock.run(2 * retentionMs)
@@ -192,7 +192,7 @@ test("a partition's next owner reads the last commit of the one before, however 
   const moving = [0, 1, 2, 3].find(each => !first.owns.includes(`orders-${each}`))
   world.log.faults.delayMs = () => 50
   const as = { memberId: 'a', generationId: first.epoch, supportsMemberEpoch: true }
-  void world.coordinator.commitOffsets(committing(9, { ...as, partition: moving }))
+  void world.sendCommit(committing(9, { ...as, partition: moving }))
   void world.sendBeat(first.request())
   await second.beat()
   expect(second.owns).toContain(`orders-${moving}`)

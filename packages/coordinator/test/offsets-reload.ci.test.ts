@@ -113,12 +113,9 @@ function step(
   const partition = random.pick(partitions)
   const topics = [{ name: 'orders', partitions: [partition] }]
   const roll = random.between(0, 99)
-  if (roll < 40)
-    void coordinator.commitTransactionalOffsets(
-      transacting(offset, { groupId, partition, ...producer }),
-    )
+  if (roll < 40) void world.sendCommit(transacting(offset, { groupId, partition, ...producer }))
   else if (roll < 65) void coordinator.writeMarker(0, marking(random.chance(2, 3), producer))
-  else if (roll < 80) void coordinator.commitOffsets(committing(offset, { groupId, partition }))
+  else if (roll < 80) void world.sendCommit(committing(offset, { groupId, partition }))
   else if (roll < 88) producer.producerEpoch++
   else if (roll < 94) void coordinator.deleteOffsets({ groupId, topics })
   else if (roll < 97) void coordinator.deleteGroup(groupId)

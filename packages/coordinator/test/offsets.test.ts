@@ -58,7 +58,7 @@ test('where nothing was committed the offset is −1 and no error', async () => 
 
 test('an offset cannot be fetched before it is committed in the log', async () => {
   world.log.faults.delayMs = () => null
-  const committed = world.coordinator.commitOffsets(committing(42))
+  const committed = world.sendCommit(committing(42))
   await world.clock.run(100)
   expect(fetched()).toBe(-1)
   world.log.replicate()
@@ -68,7 +68,7 @@ test('an offset cannot be fetched before it is committed in the log', async () =
 
 test('commits take effect in the order of the calls, none waits for the one before', async () => {
   world.log.faults.delayMs = () => null
-  const commits = [1, 2, 3].map(offset => world.coordinator.commitOffsets(committing(offset)))
+  const commits = [1, 2, 3].map(offset => world.sendCommit(committing(offset)))
   expect(
     world.log.records().map(record => record.kind === 'offset' && record.value?.offset),
   ).toEqual([1, 2, 3])
@@ -95,7 +95,7 @@ test('metadata that is too long fails its partition alone', async () => {
       ],
     },
   ]
-  const response = await world.wait(world.coordinator.commitOffsets(committing(0, { topics })))
+  const response = await world.wait(world.sendCommit(committing(0, { topics })))
   expect(response.topics[0]?.partitions.map(each => each.errorCode)).toEqual([
     errorCodes.OFFSET_METADATA_TOO_LARGE,
     errorCodes.NONE,
@@ -170,9 +170,9 @@ test('a commit keeps the session of its member alive', async () => {
 
 test('a stalled commit times out, and takes effect if it is committed later', async () => {
   world.log.faults.delayMs = () => null
-  const request = world.coordinator.commitOffsets(committing(1))
+  const request = world.sendCommit(committing(1))
   await world.clock.run(4999)
-  const late = world.coordinator.commitOffsets(committing(2, { partition: 1 }))
+  const late = world.sendCommit(committing(2, { partition: 1 }))
   await world.clock.run(2)
   expect(commitCode(await world.wait(request))).toBe(errorCodes.COORDINATOR_NOT_AVAILABLE)
   expect(commitCode(await world.wait(late, 5000))).toBe(errorCodes.COORDINATOR_NOT_AVAILABLE)
@@ -230,7 +230,7 @@ test('a group with more offsets than fit into a batch is deleted whole', async (
 test('the deletion of a group waits for an in-flight commit, and deletes its offset too', async () => {
   await world.commit(1)
   world.log.faults.delayMs = () => 100
-  const late = world.coordinator.commitOffsets(committing(2, { partition: 1 }))
+  const late = world.sendCommit(committing(2, { partition: 1 }))
   const removed = world.coordinator.deleteGroup('g')
   await world.wait(Promise.all([late, removed]))
   expect(allOffsets()).toEqual([])
@@ -417,7 +417,7 @@ test('records of other kinds of groups are left alone', async () => {
 
 test('the number of in-flight commits is bounded', async () => {
   world.log.faults.delayMs = () => null
-  for (let each = 0; each < 10_000; each++) void world.coordinator.commitOffsets(committing(each))
+  for (let each = 0; each < 10_000; each++) void world.sendCommit(committing(each))
   expect(await world.commit(1)).toBe(errorCodes.COORDINATOR_NOT_AVAILABLE)
 })
 

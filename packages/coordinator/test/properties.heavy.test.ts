@@ -186,7 +186,7 @@ class Client {
       partition,
       metadata: String(generationId),
     })
-    const { topics } = await this.#world.coordinator.commitOffsets(request)
+    const { topics } = await this.#world.sendCommit(request)
     const errorCode = topics[0]?.partitions[0]?.errorCode ?? errorCodes.UNKNOWN_SERVER_ERROR
     if (errorCode === errorCodes.NONE) {
       const { acknowledged } = this.#history

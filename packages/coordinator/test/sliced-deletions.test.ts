@@ -77,7 +77,7 @@ test.for(Object.keys(deletions))('a commit at any step of %s is not deleted', as
     const world = await largeGroup()
     void deletions[name](world)
     await iterate(world, at)
-    const committed = world.coordinator.commitOffsets(committing(7, { partition: indexes.at(-1) }))
+    const committed = world.sendCommit(committing(7, { partition: indexes.at(-1) }))
     expect(commitCode(await world.wait(committed))).toBe(NONE)
     await expectOffsetsBeforeAndAfterReload(world, [7])
   }
@@ -86,7 +86,7 @@ test.for(Object.keys(deletions))('a commit at any step of %s is not deleted', as
 test('another group commits while a deletion is in progress', async () => {
   const world = await largeGroup()
   void requests.DeleteGroups(world)
-  const committed = world.coordinator.commitOffsets(committing(7, { groupId: 'other' }))
+  const committed = world.sendCommit(committing(7, { groupId: 'other' }))
   await iterate(world, 2)
   expect(commitCode(await committed)).toBe(NONE)
   expect(offsetsOf(world)).toHaveLength(indexes.length)
@@ -117,9 +117,7 @@ test('a deletion stops at a rejected batch, and can be retried', async () => {
 
 test.for(phases)('DeleteGroups covers an offset that a marker commits at step %i', async at => {
   const world = await largeGroup()
-  await world.wait(
-    world.coordinator.commitTransactionalOffsets(transacting(7, { partition: 3000 })),
-  )
+  await world.wait(world.sendCommit(transacting(7, { partition: 3000 })))
   const response = requests.DeleteGroups(world)
   await iterate(world, at)
   void world.coordinator.writeMarker(0, marking(true))
@@ -135,7 +133,7 @@ test('a group does not expire if a marker commits an offset that was already sca
     await world.leave([{ memberId }])
     await world.commit(5, { topics: [topicOf('first', [0], 5), topicOf('orders', indexes, 5)] })
     const pending = transacting(7, { topics: [topicOf('first', [1], 7)] })
-    await world.wait(world.coordinator.commitTransactionalOffsets(pending))
+    await world.wait(world.sendCommit(pending))
     world.clock.stepsPerSlice = 1
     deletions.expiration(world)
     await iterate(world, at)

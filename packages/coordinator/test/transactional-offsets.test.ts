@@ -13,7 +13,7 @@ beforeEach(async () => {
 })
 
 const send = (...request: Parameters<typeof transacting>) =>
-  world.coordinator.commitTransactionalOffsets(transacting(...request))
+  world.sendCommit(transacting(...request))
 const stage = async (...request: Parameters<typeof transacting>) =>
   commitCode(await world.wait(send(...request)))
 const end = async (...marker: Parameters<typeof marking>) =>
@@ -251,7 +251,6 @@ test('a commit of many offsets is one batch, and pending offsets are bounded (bo
 
 test('markers count towards the bound on what waits for the log', async () => {
   world.log.faults.delayMs = () => null
-  for (let each = 0; each < pendingAppendsMax; each++)
-    void world.coordinator.commitOffsets(committing(each))
+  for (let each = 0; each < pendingAppendsMax; each++) void world.sendCommit(committing(each))
   expect(await end(true)).toBe(errorCodes.NOT_ENOUGH_REPLICAS)
 })

@@ -1,4 +1,11 @@
-import { concatBytes, type LogEvent, must, Prng, uuidFromBytes } from '@trimaran/common'
+import {
+  concatBytes,
+  type LogEvent,
+  must,
+  Prng,
+  runToCompletion,
+  uuidFromBytes,
+} from '@trimaran/common'
 import { flushMicrotasks, SimClock } from '@trimaran/common/testing/sim-clock'
 import {
   decodeBatch,
@@ -298,9 +305,13 @@ export class World {
     return (await this.wait(this.coordinator.heartbeat(beating(change)))).errorCode
   }
 
+  sendCommit(request: Parameters<GroupCoordinator['prepareCommit']>[0]) {
+    return runToCompletion(this.coordinator.prepareCommit(request))()
+  }
+
   /** Returns the error code of the first partition. */
   async commit(...request: Parameters<typeof committing>) {
-    return commitCode(await this.wait(this.coordinator.commitOffsets(committing(...request))))
+    return commitCode(await this.wait(this.sendCommit(committing(...request))))
   }
 
   leave(leaving: readonly Partial<LeaveGroupRequest['members'][number]>[], groupId = 'g') {

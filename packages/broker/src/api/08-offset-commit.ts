@@ -10,10 +10,10 @@
 import type { CommitOffsetsRequest } from '@trimaran/coordinator'
 import { apis, type RequestOf } from '@trimaran/protocol'
 import { checkTopicId, authorizeEach } from '../access/rules.ts'
-import { commitInSteps } from '../groups.lazy.ts'
+import { commitOffsets } from '../groups.lazy.ts'
 import type { HandlerContext } from '../dispatch/context.ts'
 import { handler } from '../dispatch/handler.ts'
-import { type Commit, commitAtOnce, isLargeCommit } from '../groups/offset-commits.ts'
+import type { Commit } from '../groups/offset-commits.ts'
 
 type Request = RequestOf<typeof apis.offsetCommit>
 
@@ -36,7 +36,7 @@ export const offsetCommit = handler({
       hasIds: context.header.apiVersion >= firstVersionWithTopicIds,
       toRequest: offsets => toCommitRequest(request, offsets, context),
     }
-    return (isLargeCommit(request.topics) ? commitInSteps : commitAtOnce)(commit, context)
+    return commitOffsets(commit, context)
   },
   errorResponse: ({ topics }, errorCode) => ({
     topics: topics.map(({ name, topicId, partitions }) => ({

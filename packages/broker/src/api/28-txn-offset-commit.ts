@@ -11,26 +11,21 @@
  *
  * Requests from one connection are appended in order, even if one waits for verification.
  */
+import { type Steps } from '@trimaran/common'
 import { coordinatorError } from '@trimaran/coordinator'
-import { consumerOffsetsTopic, type TopicImage } from '@trimaran/metadata'
+import { consumerOffsetsTopic } from '@trimaran/metadata'
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
 import { authorizeEach, checkTopicId } from '../access/rules.ts'
-import { commitInSteps } from '../groups.lazy.ts'
+import { commitOffsets, rejectOffsets } from '../groups.lazy.ts'
 import { type Appended, inConnectionOrder } from '../transactions/connection-order.ts'
 import type { VerificationResult } from '../transactions/verification.ts'
 import type { HandlerContext } from '../dispatch/context.ts'
 import { handler } from '../dispatch/handler.ts'
-import {
-  type Commit,
-  commitAtOnce,
-  commitResponse,
-  findTopic,
-  isLargeCommit,
-} from '../groups/offset-commits.ts'
+import type { Commit } from '../groups/offset-commits.ts'
 
 type Request = RequestOf<typeof apis.txnOffsetCommit>
 type Response = ResponseOf<typeof apis.txnOffsetCommit>
-type Committed = Response | ReturnType<typeof commitInSteps>
+type Committed = Steps<Response> | Awaited<ReturnType<typeof commitOffsets>>
 
 const firstVersionWithImplicitAdd = 5
 const firstVersionWithTopicIds = 6
@@ -104,16 +99,11 @@ function commit(
       topics,
     }),
   }
-  if (!isLargeCommit(request.topics)) return commitAtOnce(offsetCommit, context)
   // The append checks the guard, which also covers a transaction that ends between the steps.
-  return Promise.resolve(commitInSteps(offsetCommit, context))
+  return Promise.resolve(commitOffsets(offsetCommit, context))
 }
 
-function resolveTopics({ topics }: Request, context: HandlerContext): (TopicImage | undefined)[] {
-  const image = context.image()
+function rejectedResponse({ topics }: Request, errorCode: number, context: HandlerContext) {
   const hasIds = context.header.apiVersion >= firstVersionWithTopicIds
-  return topics.map(topic => findTopic(image, topic, hasIds))
+  return rejectOffsets({ topics, hasIds }, errorCode, context)
 }
-
-const rejectedResponse = (request: Request, errorCode: number, context: HandlerContext) =>
-  commitResponse(request.topics, resolveTopics(request, context), () => errorCode)

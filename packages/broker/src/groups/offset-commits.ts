@@ -2,15 +2,19 @@
  * OffsetCommit and TxnOffsetCommit pass only the existing partitions of writable topics to the
  * coordinator, and fail the others themselves.
  */
+import { Pace, runToCompletion, type Steps } from '@trimaran/common'
 import type { CommitOffsetsRequest, TransactionalCommitRequest } from '@trimaran/coordinator'
 import { type Image, readOnlyReason, type TopicImage } from '@trimaran/metadata'
 import { type apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
-import { partitionOf } from '../metadata/topics.ts'
+import { countPartitions, partitionOf } from '../metadata/topics.ts'
 import type { HandlerContext } from '../dispatch/context.ts'
 
-export type RequestTopic = RequestOf<typeof apis.txnOffsetCommit>['topics'][number]
-export type CommitResponse = ResponseOf<typeof apis.txnOffsetCommit>
-export type CodeAt = (topic: number, partition: number) => number | undefined
+type RequestTopic = RequestOf<typeof apis.txnOffsetCommit>['topics'][number]
+type CommitResponse = ResponseOf<typeof apis.txnOffsetCommit>
+/** Takes the index of a topic, and an index into its accepted partitions. */
+type CodeAt = (topic: number, partition: number) => number | undefined
+type TopicImages = readonly (TopicImage | undefined)[]
+type Committed = Promise<Steps<CommitResponse>>
 
 export interface Commit {
   readonly topics: readonly RequestTopic[]
@@ -20,86 +24,125 @@ export interface Commit {
   ) => CommitOffsetsRequest | TransactionalCommitRequest
 }
 
-/** A commit of up to this many topics and partitions takes less than 1 ms, and runs in one step. */
-const unslicedItemsMax = 256
-
-export function isLargeCommit(topics: readonly RequestTopic[]): boolean {
-  let count = topics.length
-  for (const { partitions } of topics) count += partitions.length
-  return count > unslicedItemsMax
+/** Commits the offsets before it returns, unless there are so many that it returns steps. */
+export function commitOffsets(
+  commit: Commit,
+  context: HandlerContext,
+): Committed | Steps<Committed> {
+  const pace = paceOf(commit.topics, context)
+  const steps = commitInSteps(commit, pace, context)
+  return pace.isWide ? steps : runToCompletion(steps)
 }
 
-export async function commitAtOnce(
-  { topics, hasIds, toRequest }: Commit,
+/** Responds with the error for every partition that the coordinator would have received. */
+export function rejectOffsets(
+  commit: Pick<Commit, 'topics' | 'hasIds'>,
+  errorCode: number,
   context: HandlerContext,
-): Promise<CommitResponse> {
-  const { groups } = context
-  const image = context.image()
-  const topicImages = topics.map(topic => findTopic(image, topic, hasIds))
-  const request = toRequest(topics.map((each, index) => existingOffsets(each, topicImages[index])))
-  const committed = await ('guard' in request
-    ? groups.commitTransactionalOffsets(request)
-    : groups.commitOffsets(request))
-  return commitResponse(
+): Steps<CommitResponse> {
+  const { topics } = commit
+  return respond(
     topics,
-    topicImages,
-    (topic, partition) => committed.topics[topic]?.partitions[partition]?.errorCode,
+    findTopics(commit, context.image()),
+    paceOf(topics, context),
+    () => errorCode,
   )
 }
 
-export const findTopic = (image: Image, { name, topicId }: RequestTopic, hasIds: boolean) =>
+const paceOf = (topics: readonly RequestTopic[], { clock }: HandlerContext): Pace =>
+  new Pace(clock, topics.length + countPartitions(topics))
+
+/** Validates and encodes the offsets. The last step rechecks the topics and commits. */
+function* commitInSteps(commit: Commit, pace: Pace, context: HandlerContext): Steps<Committed> {
+  const { topics } = commit
+  const image = context.image()
+  const topicImages: (TopicImage | undefined)[] = []
+  const offsets = []
+  for (const topic of topics) {
+    const topicImage = findTopic(image, topic, commit.hasIds)
+    const partitions = []
+    for (const each of topic.partitions) {
+      if (isAccepted(topicImage, each.partitionIndex))
+        partitions.push({
+          partition: each.partitionIndex,
+          offset: each.committedOffset,
+          leaderEpoch: each.committedLeaderEpoch,
+          metadata: each.committedMetadata,
+        })
+      if (pace.endsStep()) yield
+    }
+    topicImages.push(topicImage)
+    offsets.push({ name: topicImage?.name ?? topic.name, topicId: topicImage?.id, partitions })
+    if (pace.endsStep()) yield
+  }
+  const write = yield* context.groups.prepareCommit(commit.toRequest(offsets), pace)
+  // Between the steps, the client may have reconnected and committed newer offsets, which these
+  // must not overwrite.
+  if (pace.isWide && context.connection.closed)
+    return Promise.resolve(
+      respond(topics, topicImages, pace, () => errorCodes.COORDINATOR_NOT_AVAILABLE),
+    )
+  const latest = context.image()
+  const isOutdated =
+    latest.topicsById !== image.topicsById &&
+    findTopics(commit, latest).some((after, index) => !acceptsSame(topicImages[index], after))
+  // Another attempt in slices could be outdated too.
+  if (isOutdated) return runToCompletion(commitInSteps(commit, pace, context))
+  return write().then(committed =>
+    respond(
+      topics,
+      topicImages,
+      pace,
+      (topic, partition) => committed.topics[topic]?.partitions[partition]?.errorCode,
+    ),
+  )
+}
+
+const findTopic = (image: Image, { name, topicId }: RequestTopic, hasIds: boolean) =>
   hasIds ? image.topicsById.get(topicId) : image.topicsByName.get(name)
+
+const findTopics = (
+  { topics, hasIds }: Pick<Commit, 'topics' | 'hasIds'>,
+  image: Image,
+): TopicImages => topics.map(topic => findTopic(image, topic, hasIds))
 
 const isAccepted = (topicImage: TopicImage | undefined, partition: number): boolean =>
   partitionOf(topicImage, partition) !== undefined && readOnlyReason(topicImage) === null
 
-export const existingOffsets = (
-  topic: RequestTopic,
-  topicImage: TopicImage | undefined,
-): CommitOffsetsRequest['topics'][number] => ({
-  name: topicImage?.name ?? topic.name,
-  topicId: topicImage?.id,
-  partitions: topic.partitions
-    .filter(partition => isAccepted(topicImage, partition.partitionIndex))
-    .map(partition => ({
-      partition: partition.partitionIndex,
-      offset: partition.committedOffset,
-      leaderEpoch: partition.committedLeaderEpoch,
-      metadata: partition.committedMetadata,
-    })),
-})
+const acceptsSame = (before: TopicImage | undefined, after: TopicImage | undefined): boolean =>
+  before?.id === after?.id &&
+  before?.partitions.length === after?.partitions.length &&
+  readOnlyReason(before) === readOnlyReason(after)
 
-/**
- * Returns an error code for every requested partition. `codeAt` takes the index of a topic, and an
- * index into its partitions in `existingOffsets`.
- */
-export const commitResponse = (
-  topics: readonly RequestTopic[],
-  topicImages: readonly (TopicImage | undefined)[],
+/** Returns an error code for every requested partition. */
+function* respond(
+  requested: readonly RequestTopic[],
+  topicImages: TopicImages,
+  pace: Pace,
   codeAt: CodeAt,
-): CommitResponse => ({
-  topics: topics.map(({ name, topicId, partitions }, index) => ({
-    name,
-    topicId,
-    partitions: partitions.map(partitionResponder(topicImages[index], index, codeAt)),
-  })),
-})
+): Steps<CommitResponse> {
+  const topics: CommitResponse['topics'][number][] = []
+  for (const { name, topicId, partitions } of requested) {
+    const index = topics.length
+    const topicImage = topicImages[index]
+    const responses = []
+    let acceptedCount = 0
+    for (const { partitionIndex } of partitions) {
+      const errorCode = isAccepted(topicImage, partitionIndex)
+        ? (codeAt(index, acceptedCount++) ?? errorCodes.UNKNOWN_SERVER_ERROR)
+        : rejectionOf(topicImage)
+      responses.push({ partitionIndex, errorCode })
+      if (pace.endsStep()) yield
+    }
+    topics.push({ name, topicId, partitions: responses })
+    if (pace.endsStep()) yield
+  }
+  return { topics }
+}
 
-/** The returned function must be called for each partition of the topic, in order. */
-export function partitionResponder(
-  topicImage: TopicImage | undefined,
-  index: number,
-  codeAt: CodeAt,
-) {
-  const missingError = topicImage
+function rejectionOf(topicImage: TopicImage | undefined): number {
+  if (topicImage === undefined) return errorCodes.UNKNOWN_TOPIC_ID
+  return readOnlyReason(topicImage) === null
     ? errorCodes.UNKNOWN_TOPIC_OR_PARTITION
-    : errorCodes.UNKNOWN_TOPIC_ID
-  const rejection = readOnlyReason(topicImage) === null ? missingError : errorCodes.POLICY_VIOLATION
-  let next = 0
-  return ({ partitionIndex }: RequestTopic['partitions'][number]) => ({
-    partitionIndex,
-    errorCode: isAccepted(topicImage, partitionIndex)
-      ? (codeAt(index, next++) ?? errorCodes.UNKNOWN_SERVER_ERROR)
-      : rejection,
-  })
+    : errorCodes.POLICY_VIOLATION
 }

@@ -3,7 +3,7 @@
  * the group's queue. A delayed request therefore either fails, or precedes every commit that this
  * coordinator accepts under a later revision.
  */
-import { must } from '@trimaran/common'
+import { must, runToCompletion } from '@trimaran/common'
 import { featureLevelOf, mirrorGroupId } from '@trimaran/metadata'
 import { errorCodes, type privateApis, type RequestOf } from '@trimaran/protocol'
 import { withCheckpoints } from '../api/91-alter-share-group-offsets.ts'
@@ -39,7 +39,7 @@ async function commitOffsets(
   { groupId, topics }: Request,
   context: HandlerContext,
 ): Promise<number> {
-  const committed = await context.groups.commitOffsets({
+  const preparing = context.groups.prepareCommit({
     groupId,
     generationId: -1,
     memberId: '',
@@ -53,7 +53,8 @@ async function commitOffsets(
       partitions: partitions.map(each => ({ ...each, leaderEpoch: -1 })),
     })),
   })
-  return firstError(committed.topics)
+  const write = runToCompletion(preparing)
+  return firstError((await write()).topics)
 }
 
 async function setShareOffsets(request: Request, context: HandlerContext): Promise<number> {

@@ -26,12 +26,7 @@ import {
   onJoinDeadline,
   onSyncDeadline,
 } from './rebalance.ts'
-import {
-  decodeGroupRecord,
-  encodeGroupRecord,
-  encodeGroupRecords,
-  type GroupRecord,
-} from './records.ts'
+import { decodeGroupRecord, encodeGroupRecord, type GroupRecord } from './records.ts'
 import { restoreGroup } from './restore.ts'
 import { StoredGroups } from './stored-groups.ts'
 import { expiredRecords, topicTombstones } from './tombstones.ts'
@@ -158,7 +153,7 @@ export class GroupShard extends Shard<GroupRecord, ClassicGroup> implements Clas
    */
   writeOffsets(
     groupId: string,
-    { records, batch: preparedBatch }: PreparedCommit,
+    { records, batch }: PreparedCommit,
     transaction: TransactionalCommitRequest | undefined,
     onComplete: (errorCode: number) => void,
   ): void {
@@ -167,7 +162,6 @@ export class GroupShard extends Shard<GroupRecord, ClassicGroup> implements Clas
       onComplete(errorCodes.COORDINATOR_NOT_AVAILABLE)
       return
     }
-    const batch = preparedBatch ?? encodeGroupRecords(records, this.wallMs(), transaction)
     this.writeConcurrently(groupId, {
       start: () => this.#log.append(this.partition, this.leaderEpoch, batch, transaction?.guard),
       replay: () => {

@@ -1,5 +1,5 @@
 import type { TopicId } from '@trimaran/common'
-import { errorCodes, fitsShortString } from '@trimaran/protocol'
+import { errorCodes } from '@trimaran/protocol'
 import type { GroupConfig } from '../config.ts'
 import type {
   CommitOffsetsRequest,
@@ -12,7 +12,7 @@ import type { ClassicGroup } from './group.ts'
 import type { ClassicGroupContext } from './context.ts'
 import type { GroupPendingOffsets } from './pending-offsets.ts'
 import { armSessionTimer } from './rebalance.ts'
-import type { CommittedOffset, GroupRecord } from './records.ts'
+import type { CommittedOffset } from './records.ts'
 import type { StoredGroup } from './stored-groups.ts'
 
 // Validation, storage and retrieval of committed offsets.
@@ -97,41 +97,6 @@ export function validateOffsetFetch(
 ): number {
   if (modernGroup === null) return errorCodes.NONE
   return modernGroup.offsetValidator?.validateOffsetFetch(request) ?? errorCodes.NONE
-}
-
-/**
- * Returns the records to store and the response to send once they are committed. Partitions fail
- * independently.
- */
-export function commitRecords(
-  request: CommitOffsetsRequest | TransactionalCommitRequest,
-  config: Pick<GroupConfig, 'offsetMetadataMaxBytes' | 'topicIdOf'>,
-  nowMs: number,
-): { readonly records: readonly GroupRecord[]; readonly topics: readonly TopicErrors[] } {
-  const records: GroupRecord[] = []
-  const retentionMs = 'retentionTimeMs' in request ? request.retentionTimeMs : -1
-  // Kafka applies offset.metadata.max.bytes to characters, not bytes.
-  const isTooLarge = (metadata: string): boolean =>
-    metadata.length > config.offsetMetadataMaxBytes || !fitsShortString(metadata)
-  const topics = request.topics.map(({ name, topicId = config.topicIdOf(name), partitions }) => ({
-    name,
-    partitions: partitions.map(({ partition, offset, leaderEpoch, metadata }) => {
-      if (metadata && isTooLarge(metadata)) {
-        return { partition, errorCode: errorCodes.OFFSET_METADATA_TOO_LARGE }
-      }
-      const value: CommittedOffset = {
-        offset,
-        leaderEpoch,
-        metadata: metadata ?? '',
-        commitTimestampMs: nowMs,
-        expireTimestampMs: retentionMs < 0 ? -1 : nowMs + retentionMs,
-        ...(topicId === undefined ? {} : { topicId }),
-      }
-      records.push({ kind: 'offset', groupId: request.groupId, topic: name, partition, value })
-      return { partition, errorCode: errorCodes.NONE }
-    }),
-  }))
-  return { records, topics }
 }
 
 export const failedCommit = (

@@ -258,9 +258,7 @@ test('a commit with an earlier epoch counts for kept partitions only (KIP-1251)'
   expect(await a.commit(kept, { supportsMemberEpoch: false })).toBe(errorCodes.UNSUPPORTED_VERSION)
   expect(await world.commit(1)).toBe(UNKNOWN_MEMBER_ID)
   const transactional = async change =>
-    commitCode(
-      await world.wait(world.coordinator.commitTransactionalOffsets(transacting(9, change))),
-    )
+    commitCode(await world.wait(world.sendCommit(transacting(9, change))))
   expect(await transactional({ memberId: 'a', generationId: 2, partition: kept })).toBe(NONE)
   expect(await transactional({ memberId: 'a', generationId: 2, partition: moved })).toBe(
     errorCodes.ILLEGAL_GENERATION,
