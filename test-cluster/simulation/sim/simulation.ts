@@ -250,7 +250,7 @@ export class Simulation {
     const tier = this.#store && new TierPhases(stage, this.#store, this.#streams.tiering)
     if (tier) this.#every(restorePlanEveryUs, () => void tier.checkRestorePlan())
     bootstrapCluster(stage)
-    warmUp(stage, this.#workload)
+    warmUp(stage, this.#workload, () => this.#world.nowMs)
     this.#note(0, '== faults')
     const { logDirs } = this.#oracle
     logDirs?.setFaultsActive(true)

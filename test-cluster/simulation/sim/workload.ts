@@ -69,6 +69,8 @@ export class Workload {
   readonly #adminClient: KafkaClient
   readonly #transactions: TransactionWorkload | null
   readonly #running = new Set<string>()
+  /** True until the topics that were created on one broker have gained their replicas. */
+  #isGrowing = false
 
   constructor(
     shared: ClientWorld,
@@ -115,12 +117,22 @@ export class Workload {
   }
 
   /**
-   * Periodically halves the load during recovery. Some seeds write faster than a follower can
-   * replicate with small fetches, each of which waits for a slow read and a slow fsync.
+   * Periodically halves the load while replicas catch up. Some seeds write faster than a follower
+   * can replicate with small fetches, each of which waits for a slow read and a slow fsync.
    */
+  reduceLoad(waitedMs: number): void {
+    this.#shared.pauseFactor = Math.min(pauseFactorMax, 2 ** Math.floor(waitedMs / easeEveryMs))
+  }
+
   ease(sinceHealMs: number): void {
     this.#shared.isHealed = true
-    this.#shared.pauseFactor = Math.min(pauseFactorMax, 2 ** Math.floor(sinceHealMs / easeEveryMs))
+    this.reduceLoad(sinceHealMs)
+  }
+
+  /** Restores the full load, and lets the operator cancel reassignments. */
+  endGrowth(): void {
+    this.#isGrowing = false
+    this.reduceLoad(0)
   }
 
   progressProblem(): string | null {
@@ -138,7 +150,8 @@ export class Workload {
 
   async #begin(): Promise<void> {
     await this.#adminClient.negotiateVersions()
-    if (this.#swarm.defaultReplication?.startsWithOneBroker) await this.#cordonOthers(true)
+    this.#isGrowing = this.#swarm.defaultReplication?.startsWithOneBroker === true
+    if (this.#isGrowing) await this.#cordonOthers(true)
     // Configure the share group first, so that any leader that knows a topic also has these
     // configs.
     if (this.groups !== null) await this.groups.admin.configure()
@@ -322,7 +335,8 @@ export class Workload {
       for (let step = 0; step < steps; step++) {
         if (this.#shared.isDraining) return
         const count = Math.max(random.between(replicasMin, replicasMax), this.#replicasKept)
-        const isCalledOff = random.chance(step === 0 ? 1 : 4, 8)
+        // Canceling the addition of default replicas would opt the partition out of P32.
+        const isCalledOff = random.chance(step === 0 ? 1 : 4, 8) && !this.#isGrowing
         const replicas = isCalledOff ? null : shuffled(nodeIds, random).slice(0, count)
         await this.admin.reassign(client, { topic, partition }, replicas)
         await client.sleep(random.pick([0, 0, 5, 60]))
