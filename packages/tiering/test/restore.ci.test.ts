@@ -217,6 +217,26 @@ describe('a restore', () => {
     ])
   })
 
+  test.each([
+    ['no partition', [], true],
+    ['one partition', [0], true],
+    ['every partition', [0, 1], undefined],
+  ])('keeps a default factor unless it was lowered everywhere: %s', async (_, lowered, isKept) => {
+    const { world, lost } = await start()
+    const { metadata } = lost.base
+    const topic = { name: 'events', partitionCount: 2, replicationFactor: -1 }
+    const topics = [{ ...topic, assignments: [], configs: [] }]
+    await metadata.request('createTopics', { validateOnly: false, topics })
+    for (const number of lowered) {
+      const { leader } = metadata.partition('events', number)
+      expect(await metadata.reassign('events', [leader], { number })).toBe('NONE')
+    }
+    await world.run(recoveryPointMs)
+    const restored = (await replace(lost)).image.topicsByName.get('events')
+    expect(restored.partitions[0].replicas).toHaveLength(isKept ? 3 : 1)
+    expect(restored.hasDefaultFactor).toBe(isKept)
+  })
+
   test('needs an authorizer if the lost cluster had one', async () => {
     const { lost } = await start({ hasAuthorizer: true })
     await expect(replace(lost)).rejects.toThrow('Set authorizer.class.name')

@@ -80,9 +80,11 @@ function* topicParts(
 ): Generator<{ topic: TopicRequest; recordCount: number }> {
   for (const { id: topicId, name, replicationFactor, leaderEpoch, partitions, configs } of topics) {
     const recorded = source.topicsById.get(topicId)
-    // A topic whose factor the operator has capped for the restore keeps that factor.
+    // A topic keeps a factor that the operator has capped for the restore, or had lowered in all of
+    // its partitions. One factor is restored per topic, so a partial choice yields to the default.
     const hasDefaultFactor =
       recorded?.hasDefaultFactor === true &&
+      recorded.partitions.some(each => each.hasChosenFactor !== true) &&
       recorded.partitions.every(each => targetReplicationFactor(each) <= replicationFactor)
     const entries = Object.entries(configs).map(([key, value]) => ({ name: key, value }))
     for (let from = 0; from < partitions.length; from += recordsPerRequest) {
