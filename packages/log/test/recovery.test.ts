@@ -333,7 +333,7 @@ test('no flipped bit of the log start offset checkpoint deletes a record', async
     const [disk, bytes] = [killed.disk.clone(new Prng(1)), Buffer.from(killed.bytes)]
     bytes[bit >> 3] ^= 1 << (bit & 7)
     disk.writeFileAtomic(startCheckpoint, bytes)
-    expect(new Bench({ disk }).log.logStartOffset, bytes.toString()).toBeLessThanOrEqual(1)
+    expect(new Bench({ disk }).log.logStartOffset).toBeLessThanOrEqual(1)
   }
 })
 
