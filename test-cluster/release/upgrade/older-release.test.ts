@@ -1,6 +1,7 @@
 /** A rolling upgrade that skips a release must be rejected, and leave both ways out open. */
+import { dirname, join } from 'node:path'
 import { fetchStatus } from '@trimaran/local-cluster/processes/node-status'
-import { requireNode } from '@trimaran/local-cluster/processes/state'
+import { nodeDirectory, requireNode } from '@trimaran/local-cluster/processes/state'
 import { allocatePorts } from '@trimaran/test-support/ports'
 import { scratchDirectory } from '@trimaran/test-support/scratch'
 import { expect, onTestFinished, test } from 'vitest'
@@ -49,6 +50,14 @@ test.skipIf(!hasRelease(release))(
       }
     }
     await produce(oldMain, 'before')
+    const config = join(nodeDirectory(cluster.directory, 1), 'server.properties')
+    const check = async () =>
+      (
+        await runOk(process.execPath, [cliMain, 'start', '--check', '--config', config], {
+          cwd: dirname(config),
+        })
+      ).stdout
+    expect(await check()).toMatch(/rolling upgrade is not possible .*"0\.6\.0".*stop all nodes/)
 
     await cluster.commandWithVersion(oldMain, 'stop', '1')
     const leaderships = async () => {
@@ -84,6 +93,7 @@ test.skipIf(!hasRelease(release))(
     await cluster.launch()
     await cluster.whenHealed()
     await produce(cliMain, 'upgraded')
+    expect(await check()).not.toContain('rolling upgrade')
     const consumed = await cluster.trimaran(
       'consume',
       'orders',

@@ -100,6 +100,10 @@ test.skipIf(!hasRelease(release))(
     await mixed.restartAs('new', 1)
     await serveUnder('new', 'minority')
     await serveUnder('old', 'majority')
+    // A node can be rolled back, also after it has led the quorum.
+    await mixed.restartAs('old', 1)
+    await load.goesOn()
+    await mixed.restartAs('new', 1)
     // Upgrade the old leader last. Two new nodes might pass leadership back and forth forever.
     const last = await cluster.controllerId()
     await mixed.restartAs('new', last === 2 ? 3 : 2)

@@ -6,8 +6,10 @@ import type { LogEvent } from '@trimaran/common'
 import { loadHttpAccess, readAllowedHosts } from '../http/http-access.ts'
 import type { ServerConfig } from '@trimaran/config/server-config'
 import { openLinkAuthenticator } from '@trimaran/transport/link-security/open-authenticator'
+import { isOlderThanPrevious, upgradeAdvice } from '@trimaran/transport/peer-release'
 import { openTlsListeners } from '@trimaran/listener/open-tls-listeners'
 import { systemClock } from '@trimaran/runtime/clock'
+import { readLastRelease } from '../journal/journal-owner.ts'
 import { openRegistryTls } from '../registry/node-registry.ts'
 import {
   checkDoorsBeforeStart,
@@ -63,7 +65,26 @@ export async function checkStartup(config: ServerConfig, source: string): Promis
     const { checkTokenVerifier } = await import('@trimaran/listener/token-verifier')
     await checkTokenVerifier(mechanism.bearer, systemClock)
   }
+  await checkLastRelease(config, collect)
   return [...lines, `The configuration will start (${source}).`]
+}
+
+/** This is no error, because the node can still be upgraded together with all others. */
+async function checkLastRelease(
+  { dataDirectory }: ServerConfig,
+  logEvent: LogEvent,
+): Promise<void> {
+  try {
+    const release = await readLastRelease(dataDirectory)
+    if (release !== null && isOlderThanPrevious(release))
+      logEvent('warn', 'a rolling upgrade is not possible from the release of this node', {
+        release,
+        hint: upgradeAdvice,
+      })
+  } catch (error) {
+    if (!(error instanceof Error && 'code' in error)) throw error
+    logEvent('warn', 'cannot read which release this node runs', { reason: error.message })
+  }
 }
 
 /**

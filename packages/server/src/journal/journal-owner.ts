@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import { parseFileName } from '@trimaran/journal/file-format'
 import { removePath, renamePath } from '@trimaran/runtime/platform/busy-files'
 import type { StartRecord } from './journal.ts'
-import { isMissing, reserveFileName } from './read-files.ts'
+import { isMissing, journalDirectoryName, reserveFileName } from './read-files.ts'
 
 export interface JournalOwner {
   readonly clusterId: string
@@ -47,6 +47,12 @@ export async function claimJournalDirectory(
   for (const name of [...names, ownerFileName])
     await renamePath(join(journalDirectory, name), join(previous, name))
   return null
+}
+
+/** Returns the release that last started on this data. Those before 0.3.0 did not record it. */
+export async function readLastRelease(dataDirectory: string): Promise<string | null> {
+  const version = (await readOwner(join(dataDirectory, journalDirectoryName)))?.start?.version
+  return typeof version === 'string' ? version : null
 }
 
 /** Returns null if the file is missing, or empty after a power loss. */
