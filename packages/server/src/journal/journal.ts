@@ -135,11 +135,6 @@ export class Journal {
     return previousStart
   }
 
-  /** @deprecated Use `replaceStartRecord`. */
-  swapStart(start: StartRecord): StartRecord | null {
-    return this.replaceStartRecord(start)
-  }
-
   /** Records a local event. */
   readonly emit = (newEvent: NewEvent): EventId => {
     if (this.#ports === null) return ''
@@ -157,9 +152,6 @@ export class Journal {
     return id
   }
 
-  /** @deprecated Use `emit`. */
-  readonly tell = this.emit
-
   /**
    * Records a fatal error, unless the node already has. It logs nothing, because the caller logs
    * the error.
@@ -168,11 +160,6 @@ export class Journal {
     if (this.#ports === null || this.#hasCrashed) return
     this.#ports = { ...this.#ports, logEvent: () => {} }
     this.emit(crash)
-  }
-
-  /** @deprecated Use `recordCrash`. */
-  tellDeath(crash: NewEvent): void {
-    this.recordCrash(crash)
   }
 
   /**
