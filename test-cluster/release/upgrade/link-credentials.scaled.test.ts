@@ -2,7 +2,7 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { createTopics } from '@trimaran/admin/topics'
 import { deleteCredential, setCredential } from '@trimaran/admin/users'
-import { judge } from '@trimaran/chaos/history'
+import { checkHistory } from '@trimaran/chaos/history'
 import { HistoryFile, readHistory } from '@trimaran/chaos/history-file'
 import { Load } from '@trimaran/chaos/load/load'
 import { singleTopic } from '@trimaran/chaos/load/topics'
@@ -158,7 +158,7 @@ test.skipIf(!hasRelease(release))(
 
     expect(await load.finish()).toEqual([])
     file.close()
-    const verdict = judge(await readHistory(path), { countLeaderAcks: true })
+    const verdict = checkHistory(await readHistory(path), { countLeaderAcks: true })
     expect(verdict).toMatchObject({ kept: true, lost: 0, evidence: [], doubts: [] })
     expect(outcomes).not.toContain('linked')
     const problems = logEntries(cluster.log).filter(

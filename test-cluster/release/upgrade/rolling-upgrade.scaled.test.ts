@@ -1,7 +1,7 @@
 import { appendFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { judge } from '@trimaran/chaos/history'
+import { checkHistory } from '@trimaran/chaos/history'
 import { HistoryFile, readHistory } from '@trimaran/chaos/history-file'
 import { Load } from '@trimaran/chaos/load/load'
 import { logCleanerSettings, topicsWithCompaction } from '@trimaran/chaos/load/topics'
@@ -64,7 +64,7 @@ async function startLoad(cluster: CliCluster, path: string) {
     async finish() {
       expect(await load.finish()).toEqual([])
       file.close()
-      return judge(await readHistory(path), { countLeaderAcks: true })
+      return checkHistory(await readHistory(path), { countLeaderAcks: true })
     },
   }
 }

@@ -129,11 +129,6 @@ export function checkHistory(history: History, options: VerdictOptions): Verdict
   }
 }
 
-/** An alias of `checkHistory`. */
-export function judge(history: History, options: VerdictOptions): Verdict {
-  return checkHistory(history, options)
-}
-
 function countTransactions({ transactions }: History): Verdict['transactions'] {
   const committed = transactions.filter(({ status }) => status === 'acked').length
   const aborted = transactions.filter(({ status }) => status === 'failed').length
