@@ -13,7 +13,7 @@ const toPackageName = (specifier: string): string | null => {
 }
 
 const specifiersIn = (source: string): string[] =>
-  Array.from(source.matchAll(/(?:from|import)\s*\(?\s*'([^']+)'/g), match => match[1] ?? '')
+  Array.from(source.matchAll(/(?:from|import\s*\(?)\s*'([^']+)'/g), match => match[1] ?? '')
 
 /** Returns the workspace packages that the text of a module imports. */
 export function importedPackages(source: string): string[] {
