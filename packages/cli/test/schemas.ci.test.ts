@@ -34,14 +34,14 @@ const note = { name: 'note', type: 'string', default: '' }
 describe('schemas', () => {
   test.each([
     ['avsc', 'AVRO', order()],
-    ['proto', 'PROTOBUF', 'syntax = "proto3";\nmessage A { string a = 1; }\n'],
+    ['proto', 'PROTOBUF', 'syntax = "proto3";\n// A comment\nmessage A { string a = 1; }\n'],
     ['json', 'JSON', '{\n"type": "string", "title": "é"}'],
   ])(
-    'a .%s file is one version with a byte order mark and CRLF, and as show prints it',
+    'a .%s file is one version with any line ending or a byte order mark, and as show prints it',
     async (name, schemaType, text) => {
       const file = join(directory, `schema.${name}`)
       const windows = `\uFEFF${text.replaceAll('\n', '\r\n')}`
-      for (const bytes of [text, windows]) {
+      for (const bytes of [text, windows, text.replaceAll('\n', '\r')]) {
         writeFileSync(file, bytes)
         expect(await ok(`schemas register ${name} ${file}`)).toContain('Registered version 1 ')
       }

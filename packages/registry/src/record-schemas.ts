@@ -24,9 +24,12 @@ const typesByExtension = new Map<string, SchemaType>([
 export const schemaTypeOfFile = (file: string): SchemaType | undefined =>
   typesByExtension.get(extname(file).toLowerCase())
 
-/** Some registries compare the text, so a checkout with CRLF would register a new version. */
-export const decodeSchemaFile = (bytes: Uint8Array): string =>
-  decodeTextFile(bytes).replaceAll('\r\n', '\n')
+/**
+ * Normalizes line endings. Some registries compare the text, so a checkout with CRLF would register
+ * a new version. A CR alone does not end a Protobuf comment, which would hide the rest of the file.
+ */
+export const decodeSchemaFile: typeof decodeTextFile = (...args) =>
+  decodeTextFile(...args).replaceAll(/\r\n?/g, '\n')
 
 /** Encodes JSON with the schema in a file, which has no references. */
 export class FileSchema {

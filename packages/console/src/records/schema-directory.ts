@@ -2,8 +2,8 @@
 import { existsSync } from 'node:fs'
 import { readdir, readFile, stat } from 'node:fs/promises'
 import { join } from 'node:path'
-import { decodeTextFile } from '@trimaran/common/text-file'
 import { formatSize } from '@trimaran/diagnostics/format'
+import { decodeSchemaFile } from '@trimaran/registry/record-schemas'
 import { SchemaError, type SchemaSource } from '@trimaran/schema/format'
 import { parseDescriptorSet } from '@trimaran/schema/protobuf-decoder'
 import { ElementBudget } from '@trimaran/schema/protobuf-limits'
@@ -40,7 +40,7 @@ async function loadFile(directory: string, file: string): Promise<Schema> {
   const bytes = await readSchemaFile(directory, file)
   if (/\.(?:desc|binpb)$/.test(file))
     return { format: 'protobuf', files: parseDescriptorSet(bytes) }
-  const text = decodeTextFile(bytes, file, schemaError)
+  const text = decodeSchemaFile(bytes, file, schemaError)
   return file.endsWith('.avsc')
     ? parseRecordSchema('AVRO', text, [])
     : parseRecordSchema('PROTOBUF', text, await readImports(directory, file, text))
@@ -73,7 +73,7 @@ async function readImports(
       if (seen.has(name) || !existsSync(join(directory, name))) continue
       if (seen.add(name).size > referencesMax)
         throw new SchemaError(`${mainFile} has more than ${referencesMax} imports`)
-      const text = decodeTextFile(await readSchemaFile(directory, name), name, schemaError)
+      const text = decodeSchemaFile(await readSchemaFile(directory, name), name, schemaError)
       await visit(name, text)
       imports.push({ name, text })
     }
