@@ -143,6 +143,14 @@ test('a secret file that holds a reference is rejected', async () => {
   await expect(readSecrets(properties, 'http.token')).rejects.toThrow('provider reference')
 })
 
+test('a secret file that is not UTF-8 is rejected by name', async () => {
+  const file = join(root, 'latin1-token')
+  writeFileSync(file, 'a long secret with é', 'latin1')
+  await expect(readSecrets(new Map([['http.token.file', file]]), 'http.token')).rejects.toThrow(
+    `http.token.file: ${file} is not UTF-8 text`,
+  )
+})
+
 test('a provider can supply a password that resembles a reference', () => {
   const { properties } = load({ 'ssl.key.password': '${env:APP_LITERAL}' })
   expect(properties.get('ssl.key.password')).toBe(environment.APP_LITERAL)

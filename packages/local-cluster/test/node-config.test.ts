@@ -23,7 +23,10 @@ test.each([
 })
 
 /** Generates a node's file, edits it, and generates it again as `cluster up` does. */
-async function regenerate(edit: (text: string, directory: string) => string, settings = {}) {
+async function regenerate(
+  edit: (text: string, directory: string) => string | Buffer,
+  settings = {},
+) {
   const directory = mkdtempSync(join(tmpdir(), 'trimaran-edits-'))
   onTestFinished(() => rmSync(directory, { recursive: true }))
   const write = state =>
@@ -52,6 +55,11 @@ test.each([
   )
   expect(edited).not.toEqual(original)
   expect([regenerated, warnings]).toEqual([edited, []])
+})
+
+test('a file that was saved in another encoding is reported instead of overwritten', async () => {
+  const saveAsUtf16 = text => Buffer.from(`\uFEFF${text}num.io.threads=4`, 'utf16le')
+  await expect(regenerate(saveAsUtf16)).rejects.toThrow(/server\.properties .* not UTF-8/)
 })
 
 test.each([

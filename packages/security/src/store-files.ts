@@ -72,18 +72,18 @@ async function readKubernetesTlsSecret(location: Setting): Promise<Buffer | null
     readStoreFile({ ...location, value }).then(bytes =>
       decodePemFile(bytes, value, message => configError(location, message)),
     )
-  return Buffer.from(`${await read(key)}\n${await read(certificate)}`, 'latin1')
+  return Buffer.from(`${await read(key)}\n${await read(certificate)}`)
 }
 
 /**
- * PEM blocks are ASCII. The text between them is ignored, so it may be in any encoding that extends
- * ASCII (RFC 7468, section 2). Decoding as Latin-1 keeps every byte.
+ * The text between PEM blocks is ignored, so it need not be valid UTF-8. The blocks are ASCII, and
+ * an invalid byte in one is reported when the block is parsed.
  */
 export const decodePemFile = (
   bytes: Buffer,
   path: string,
   toError: (message: string) => Error,
-): string => removeByteOrderMark(bytes, path, toError).toString('latin1')
+): string => removeByteOrderMark(bytes, path, toError).toString()
 
 export const computeDigest = (bytes: Uint8Array): string =>
   createHash('sha256').update(bytes).digest('hex')

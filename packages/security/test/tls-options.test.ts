@@ -138,6 +138,12 @@ test('a PEM file may have a byte order mark, CRLF, and any text between its bloc
   expect(options).toMatchObject({ key: own.key, cert: own.certificate, ca: [root.certificate] })
 })
 
+test('a PEM block may contain no-break spaces, but no invalid byte', async () => {
+  const indented = root.certificate.replaceAll('\n', '\n\u00a0')
+  expect((await load(trusting(indented))).options.ca).toEqual([root.certificate])
+  await expect(load(trusting(Buffer.from(indented, 'latin1')))).rejects.toThrow('a certificate')
+})
+
 test.each(['\uFEFF', ''])('a PEM file in UTF-16 is rejected (mark %j)', async mark => {
   const utf16 = Buffer.from(mark + root.certificate, 'utf16le')
   await expect(load(trusting(utf16))).rejects.toThrow(/ssl\.truststore\.location.*as UTF-8/)
