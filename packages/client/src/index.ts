@@ -1,4 +1,4 @@
-export type { Delay, DeliveryOptions, OutgoingRecord } from './produce/batch-sender.ts'
+export type { Delay, OutgoingRecord } from './produce/batch-sender.ts'
 export * from './cluster-client.ts'
 export { type ConnectOptions, KafkaConnection } from './network/connection.ts'
 export { ClientError, type ClientProblem, ConnectionError, RetriableError } from './errors.ts'

@@ -2,7 +2,7 @@ import { LatencyHistogram, type LatencySummary } from './histogram.ts'
 import type { LoadStatsSnapshot } from './load-stats.ts'
 
 /** An MB has 1024 × 1024 bytes here, as in Kafka's own tools. */
-export const MEGABYTE = 1024 * 1024
+const MEGABYTE = 1024 * 1024
 
 /** Record and byte counts and rates within the measurement window. */
 export interface Throughput {

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { Cluster } from '@trimaran/testkit'
 import { LocalCluster } from '@trimaran/testkit/local-cluster'
-import * as main from 'trimaran'
+import { ClusterError, startCluster } from 'trimaran'
 import * as chaos from '@trimaran/chaos/scenarios'
 import * as client from '@trimaran/client'
 import * as history from '@trimaran/chaos/history'
@@ -25,7 +25,7 @@ const runningNodes = cluster => cluster.explain().nodes.filter(({ state }) => st
 
 /** An interrupted call may fail, but only with an error of the library. */
 async function unexpectedErrors(calls: Promise<unknown>[]) {
-  const kinds = [main.ClusterError, client.ClientError, client.ConnectionError]
+  const kinds = [ClusterError, client.ClientError, client.ConnectionError]
   return (await Promise.allSettled(calls)).filter(
     each => each.status === 'rejected' && !kinds.some(kind => each.reason instanceof kind),
   )
@@ -33,7 +33,7 @@ async function unexpectedErrors(calls: Promise<unknown>[]) {
 
 /** Reads the sources, because a function without `async` may return a promise too. */
 function exportedAsyncNames(): string[] {
-  const exported = { Cluster, LocalCluster, ...main, ...chaos, ...client, ...history, ...perf }
+  const exported = { Cluster, LocalCluster, startCluster, ...chaos, ...client, ...history, ...perf }
   const sources = '../../../packages/{chaos,client,perf,testkit}/src/**/*.ts'
   const returnsPromise = /^[^]*?\)(?:: (Promise<)?| \{$| =>$)/m
   const isAsync = (text: string) => returnsPromise.exec(text)?.[1] !== undefined
@@ -224,7 +224,7 @@ describe('clusters', { timeout }, () => {
   })
 
   test('kill interrupts a shutdown that waits for other nodes', async () => {
-    await using cluster = await main.startCluster()
+    await using cluster = await startCluster()
     cluster.partition([1])
     await Promise.all([cluster.stop(1), cluster.kill(1)])
     expect(cluster.explain().nodes[0].state).toBe('killed')
