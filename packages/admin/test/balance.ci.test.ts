@@ -65,7 +65,7 @@ test('a rebalance that was killed is finished by the next, which removes the thr
 
 test('a removal that cannot succeed is rejected before anything changes', async () => {
   expect(await run('cluster remove 3 4 5')).toMatchObject(rejected('--reduce-replication-factor'))
-  const shrinking = await run('cluster remove 3 4 5 --fewer-copies --dry-run')
+  const shrinking = await run('cluster remove 3 4 5 --reduce-replication-factor --dry-run')
   expect(shrinking.stdout).toContain('The replication factor drops for 15 partitions (')
   expect(await run('cluster remove 3 4 5 --reduce-replication-factor --dry-run')).toMatchObject({
     code: 0,

@@ -1,4 +1,3 @@
-/** Earlier releases ignored `log_dirs`, so their plan files must work with any value in it. */
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { KafkaConnection } from '@trimaran/client'
@@ -7,7 +6,6 @@ import { expect, onTestFinished, test, vi } from 'vitest'
 import { scratchDirectory } from '@trimaran/test-support/cli/fixtures'
 import { command } from '@trimaran/test-support/cli/in-process-cli'
 import { start } from '@trimaran/test-support/testkit/clusters'
-import { resolvePlanLogDirs } from '../src/reassignments/log-dir-moves.ts'
 
 const file = join(scratchDirectory(), 'plan.json')
 const cli = `reassign --file ${file}`
@@ -16,6 +14,7 @@ const allActions = [cli, script].flatMap(tool =>
   ['execute', 'verify', 'cancel'].map(action => `${tool} --${action}`),
 )
 const warning = (text: string) => ({ code: 0, stderr: expect.stringContaining(text) })
+const failure = (code: number, text: string) => ({ ...warning(text), code })
 
 function writePlan(replicas: number[], logDirs: unknown) {
   const partitions = [{ topic: 'orders', partition: 0, replicas, log_dirs: logDirs }]
@@ -31,23 +30,26 @@ async function setUp(options) {
 }
 
 test.each([
-  [['/other'], 'its only log directory is'],
   [['/a', 'any'], 'one entry per replica'],
   ['/a', 'must be a list'],
   [[7], 'must be a list'],
   [[''], 'must be a list'],
-])('log_dirs of %j is ignored with a warning', async (value, text) => {
+])('log_dirs of %j is rejected', async (value, text) => {
   const { run } = await setUp({ nodes: 1 })
   writePlan([1], value)
-  for (const line of allActions) expect(await run(line)).toMatchObject(warning(text))
+  for (const line of allActions)
+    expect(await run(line)).toMatchObject(failure(line.startsWith(cli) ? 2 : 1, text))
 })
 
-test('--log-dirs rejects an unknown directory', async () => {
+test('a plan and --log-dirs reject an unknown directory', async () => {
   const { run } = await setUp({ nodes: 1 })
   expect((await run('reassign orders --partition 0 --replicas 1 --log-dirs /other')).code).toBe(1)
+  writePlan([1], ['/other'])
+  for (const tool of [cli, script])
+    expect(await run(`${tool} --execute`)).toMatchObject(failure(1, 'not a log directory'))
 })
 
-test('log_dirs is ignored if DescribeLogDirs is denied', async () => {
+test('a plan with log_dirs fails if DescribeLogDirs is denied, but can be cancelled', async () => {
   const { run } = await setUp({ nodes: 1 })
   // An ACL would also deny ListPartitionReassignments.
   const request = Reflect.get(KafkaConnection.prototype, 'request')
@@ -58,23 +60,16 @@ test('log_dirs is ignored if DescribeLogDirs is denied', async () => {
   })
   onTestFinished(() => spy.mockRestore())
   writePlan([1], ['/other'])
-  for (const line of [...allActions, 'reassign --list'])
+  for (const tool of [cli, script]) expect((await run(`${tool} --execute`)).code).toBe(1)
+  for (const line of [`${cli} --cancel`, 'reassign --list'])
     expect(await run(line)).toMatchObject(warning('cannot be described'))
 })
 
-test('log_dirs is ignored on a controller endpoint', async () => {
-  const client = { anyBroker: async () => ({ versionOf: () => null }) } as never
-  const move = { topic: 'orders', partition: 0, replicas: [1] }
-  const warn = vi.fn<(message: string) => void>()
-  expect(await resolvePlanLogDirs(client, [{ ...move, logDirs: ['/a'] }], warn)).toEqual([move])
-  expect(warn).toHaveBeenCalledOnce()
-})
-
-test('a rollback plan can name the only directory of a cordoned broker', async () => {
+test('a rollback plan can name the only directory of a broker', async () => {
   const { cluster, run } = await setUp({ nodes: 2 })
-  expect((await run('configs alter broker 2 --set cordoned.log.dirs=*')).code).toBe(0)
   writePlan([2], cluster.logDirs.paths(2))
   expect(await run(cli)).toMatchObject({ code: 0, stderr: '' })
+  expect((await run(`${script} --verify`)).code).toBe(0)
 })
 
 test.each([1, 2])('a broker is down, with %i directories per broker', async logDirs => {
@@ -86,12 +81,9 @@ test.each([1, 2])('a broker is down, with %i directories per broker', async logD
     await run(`${cli} --no-wait --throttle 1000`)
     await expect.poll(config).toContain('throttled.rate')
     writePlan([1, 3], ['any', '/other'])
-    expect(await run(`${cli} --no-wait`)).toMatchObject({
-      code: logDirs === 1 ? 0 : 1,
-      stderr: expect.stringContaining('not available'),
-    })
-    expect((await run(`${script} --verify`)).code).toBe(logDirs === 1 ? 0 : 1)
-    expect(await run(`${tool} --cancel`)).toMatchObject(warning('not available'))
+    expect(await run(`${cli} --no-wait`)).toMatchObject(failure(1, 'not available'))
+    expect((await run(`${script} --verify`)).code).toBe(1)
+    expect((await run(`${tool} --cancel`)).code).toBe(0)
     await expect.poll(config).not.toContain('throttled.rate')
   }
 })

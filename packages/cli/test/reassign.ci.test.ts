@@ -13,7 +13,7 @@ import {
 import { readText } from '@trimaran/terminal/read-text'
 import { sharedCluster, scratchDirectory } from '@trimaran/test-support/cli/fixtures'
 
-const readPlan = file => parsePlan(readText(file), file, expect.unreachable)
+const readPlan = file => parsePlan(readText(file), file)
 
 const directory = scratchDirectory()
 const { cluster } = await sharedCluster(4)

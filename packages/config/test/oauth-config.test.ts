@@ -37,6 +37,16 @@ function load(options: string, overrides = {}, environment = {}) {
   }
 }
 
+/** A node whose only listener is closed does not start. */
+function kindOfListener(...args: Parameters<typeof load>) {
+  try {
+    return load(...args).bearer.kind
+  } catch (error) {
+    if (error.code !== 'BAD_CONFIG') throw error
+    return 'closed'
+  }
+}
+
 const verificationSettings: [string, string, object?, object?][] = [
   ['signed', usual],
   ['signed', '', kafkaUrl],
@@ -71,20 +81,19 @@ test.each(verificationSettings)(
   'a listener is %s, and never accepts unsigned tokens, with %s %j %j',
   (kind, options, overrides = {}, environment = {}) => {
     for (const handler of [{}, unsecuredHandler]) {
-      const { bearer } = load(options, { ...overrides, ...handler }, environment)
-      expect(bearer?.kind ?? 'closed').toBe(kind)
+      expect(kindOfListener(options, { ...overrides, ...handler }, environment)).toBe(kind)
     }
   },
 )
 
-test('a node that accepted unsigned tokens still starts if its key URL is malformed', () => {
+test('a malformed key URL prevents startup, even with the handler for unsigned tokens', () => {
   const overrides = {
     ...unsecuredHandler,
     'sasl.oauthbearer.jwks.endpoint.url': 'no URL',
     'inter.broker.listener.name': 'OUT',
     'sasl.mechanism.inter.broker.protocol': 'OAUTHBEARER',
   }
-  expect(load('', overrides).reason).toContain('the URL must start with')
+  expect(() => load('', overrides)).toThrow('the URL must start with')
 })
 
 test("another program's OAUTH variables do not turn off unsigned tokens", () => {
@@ -124,7 +133,7 @@ test("restrictions in Strimzi's options also apply with Kafka's validator", () =
   const { bearer, warnings } = load(`${usual} ${checks} oauth.username.claim=sub`, kafkaUrl)
   expect(bearer).toMatchObject({ issuer: 'issuer', audiences: ['kafka'], requiresBearerType: true })
   expect(warnings).toContain('["oauth.jwks.endpoint.uri"]')
-  expect(load('oauth.custom.claim.check="@.a"', kafkaUrl).reason).toContain('is not supported')
+  expect(() => load('oauth.custom.claim.check="@.a"', kafkaUrl)).toThrow('is not supported')
   expect(load('oauth.check.audience=false', kafkaUrl).bearer.allowsUnverifiedAudience).toBe(false)
 })
 
@@ -174,9 +183,9 @@ test.each([
   'oauth.username.claim=name',
   'oauth.username.claim=sub oauth.username.prefix="ext-"',
   'oauth.username.claim=sub oauth.fallback.username.claim=client_id',
-])("%s disables Kafka's validator, and the node starts", options => {
+])("%s disables Kafka's validator", options => {
   for (const handler of [{}, kafkaHandler])
-    expect(load(options, { ...kafkaUrl, ...handler }).reason).toContain(strimzi[handlerKey])
+    expect(load(options, { ...kafkaUrl, ...withScram, ...handler }).reason).toContain(strimzi[handlerKey])
 })
 
 test("Kafka's validator checks the token type if the plugin's validator was configured", () => {
@@ -196,8 +205,8 @@ test.each<[string, object, object]>([
   expect(warnings).toMatch(new RegExp(`handler does not read[^}]*${key}`))
 })
 
-test('a node with an unsupported restriction in a variable starts without the mechanism', () => {
-  expect(load('', kafkaUrl, { OAUTH_CUSTOM_CLAIM_CHECK: '@.a' }).reason).toContain('not supported')
+test('an unsupported restriction in a variable prevents startup without another mechanism', () => {
+  expect(() => load('', kafkaUrl, { OAUTH_CUSTOM_CLAIM_CHECK: '@.a' })).toThrow('not supported')
 })
 
 test("sub.claim.name causes a warning under Strimzi's rules", () => {

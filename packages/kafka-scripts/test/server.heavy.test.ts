@@ -116,23 +116,26 @@ describe('scripts for nodes', () => {
     expect(stderr).toContain('logs/kafkaServer.out')
   })
 
-  test("KAFKA_OPTS opens a JMX exporter agent's port, and its unread options are reported", async () => {
+  test("KAFKA_OPTS opens a JMX exporter agent's port, and its JAAS file applies", async () => {
     onTestFinished(async () => {
       vi.unstubAllEnvs()
       await script('kafka-server-stop.sh')
     })
     writeFileSync(join(home, 'my rules.yml'), 'rules: []')
-    const listeners = `PLAINTEXT://127.0.0.1:${portOf(6)},CONTROLLER://127.0.0.1:${portOf(7)}`
-    const settings = `listeners=${listeners}\nlog.dirs=${join(home, 'data-6')}\n`
+    const module = 'org.apache.kafka.common.security.plain.PlainLoginModule'
+    writeFileSync(join(home, 'jaas.conf'), `KafkaServer { ${module} required user_a="hunter2"; };`)
+    const listeners = `SASL_PLAINTEXT://127.0.0.1:${portOf(6)},CONTROLLER://127.0.0.1:${portOf(7)}`
+    // Without the JAAS file, the only listener would have no mechanism, and the node would exit.
+    const settings = `listeners=${listeners}\nlog.dirs=${join(home, 'data-6')}\nsasl.enabled.mechanisms=PLAIN\n`
     writeFileSync(join(home, 'monitored.properties'), settings)
     const agent = `-javaagent:jmx_prometheus.jar=127.0.0.1:${portOf(8)}:"my rules.yml"`
-    vi.stubEnv('KAFKA_OPTS', `${agent} -Djavax.net.ssl.trustStorePassword=hunter2`)
+    vi.stubEnv('KAFKA_OPTS', `${agent} -Djava.security.auth.login.config=jaas.conf`)
     vi.stubEnv('KAFKA_HEAP_OPTS', '-Xmx1G')
     const started = await script('kafka-server-start.sh', '-daemon', 'monitored.properties')
     expect((await fetch(`http://127.0.0.1:${portOf(8)}/metrics`)).status).toBe(200)
     const output = readFileSync(join(home, 'logs/kafkaServer.out'), 'utf8')
     expect(output).toContain('JVM heap options without effect')
-    expect(started.stderr).toContain('-Djavax.net.ssl.trustStorePassword')
+    expect(started.code).toBe(0)
     expect(started.stderr + output).not.toContain('hunter2')
   }, 30_000)
 

@@ -75,53 +75,6 @@ export async function tryLogDirQuery<T>(
   }
 }
 
-/**
- * Replaces a plan file's directories with `any` for brokers that have only one. Earlier releases
- * ignored `log_dirs`, and their plans must keep working. Even a correct path is replaced, because
- * it would be rejected if the broker is cordoned. An unreachable broker is assumed to have one
- * directory unless another broker has several, or unless a verification would then report its moves
- * as complete.
- */
-export async function resolvePlanLogDirs(
-  client: ClusterClient,
-  plan: readonly PartitionAssignment[],
-  warn: (message: string) => void,
-  { isVerifying = false } = {},
-): Promise<readonly PartitionAssignment[]> {
-  const targets = logDirTargets(plan)
-  if (targets.length === 0) return plan
-  const described = await tryLogDirQuery(client, () => queryLogDirs(client, null, []), warn)
-  if (described === null) return plan.map(move => withoutLogDirs(move, move.replicas))
-  const hasMultipleLogDirs = [...described.responses.values()].some(({ length }) => length > 1)
-  const reassigning = isVerifying ? await listReassignments(client, null) : null
-  const needsCheck = (target: LogDirTarget): boolean =>
-    reassigning?.has(toPartitionName(target)) === false
-  const ignored: number[] = []
-  for (const [nodeId, onNode] of Map.groupBy(targets, each => each.nodeId)) {
-    const [first, second] = described.responses.get(nodeId) ?? []
-    if (second !== undefined) continue
-    if (first === undefined && (hasMultipleLogDirs || onNode.some(needsCheck))) {
-      warn(`Node ${nodeId} is not available. Its log directory moves resume when it returns.`)
-      continue
-    }
-    ignored.push(nodeId)
-    const reason = first ? `its only log directory is ${first.path}` : 'it is not available'
-    if (onNode.some(({ to }) => to !== first?.path))
-      warn(`Treating the log_dirs entries for node ${nodeId} as "any", because ${reason}.`)
-  }
-  return plan.map(move => withoutLogDirs(move, ignored))
-}
-
-function withoutLogDirs(
-  { logDirs, ...move }: PartitionAssignment,
-  nodeIds: readonly number[],
-): PartitionAssignment {
-  const paths = move.replicas.map((id, index) =>
-    nodeIds.includes(id) ? anyLogDir : (logDirs?.[index] ?? anyLogDir),
-  )
-  return paths.every(path => path === anyLogDir) ? move : { ...move, logDirs: paths }
-}
-
 /** Pairs each current replica with its future replica. The keys are from `replicaName`. */
 export function locateReplicas(nodes: LogDirsByNode): ReadonlyMap<string, ReplicaLocation> {
   const stored = [...nodes].flatMap(([nodeId, directories]) =>
@@ -287,12 +240,6 @@ async function alterReplicaLogDirs(
   targets: readonly LogDirTarget[],
 ): Promise<ReadonlyMap<string, number>> {
   const broker = await client.broker(nodeId)
-  // Earlier releases have one directory and lack the API, but a rollback plan names that directory.
-  if (broker.versionOf(apis.alterReplicaLogDirs) === null) {
-    const [only, other] = await describeLogDirs(broker, [])
-    if (other === undefined && targets.every(({ to }) => to === only?.path))
-      return new Map(targets.map(each => [toPartitionName(each), errorCodes.NONE]))
-  }
   const dirs = [...Map.groupBy(targets, ({ to }) => to)].map(([path, replicas]) => ({
     path,
     topics: groupByTopic(replicas, ({ partition }) => partition),

@@ -41,11 +41,7 @@ export function parseBrokers(option: string, text: string): readonly number[] {
 }
 
 /** `file` is only used in error messages. */
-export function parsePlan(
-  text: string,
-  file: string,
-  warn: (message: string) => void,
-): readonly PartitionAssignment[] {
+export function parsePlan(text: string, file: string): readonly PartitionAssignment[] {
   const invalidFile = (reason: string): CliError =>
     new UsageError(
       `${file} is not a reassignment file: ${reason}. Expected format: ` +
@@ -66,9 +62,8 @@ export function parsePlan(
       throw invalidFile(`the replicas of ${where} are not a list of broker ids`)
     }
     const move = { topic, partition, replicas: replicas as number[] }
-    // Earlier releases ignored log_dirs, so an invalid value must not fail the plan.
     return withLogDirs(move, (item as { log_dirs?: unknown }).log_dirs ?? [], problem =>
-      warn(`Ignoring the log_dirs of ${where} in ${file}: it ${problem}.`),
+      invalidFile(`the log_dirs of ${where} ${problem}`),
     )
   })
   const names = moves.map(toPartitionName)
@@ -77,19 +72,18 @@ export function parsePlan(
   return moves
 }
 
-/** Adds the directories of a partition's replicas, unless they are invalid or all are `any`. */
+/** Adds the directories of a partition's replicas, unless all are `any`. */
 export function withLogDirs(
   move: PartitionAssignment,
   value: unknown,
-  onInvalid: (problem: string) => void,
+  toError: (problem: string) => Error,
 ): PartitionAssignment {
   if ([value].flat().every(each => each === anyLogDir)) return move
   if (!Array.isArray(value) || value.some(each => typeof each !== 'string' || each === ''))
-    onInvalid('must be a list in which each entry is an absolute path or "any"')
-  else if (value.length !== move.replicas.length)
-    onInvalid(`must have one entry per replica: ${move.replicas.length}, not ${value.length}`)
-  else return { ...move, logDirs: (value as string[]).map(path => path.replace(/(?<=.)\/$/, '')) }
-  return move
+    throw toError('must be a list in which each entry is an absolute path or "any"')
+  if (value.length !== move.replicas.length)
+    throw toError(`must have one entry per replica: ${move.replicas.length}, not ${value.length}`)
+  return { ...move, logDirs: (value as string[]).map(path => path.replace(/(?<=.)\/$/, '')) }
 }
 
 /** Parses a topics-to-move file. `file` is only used in error messages. */

@@ -51,8 +51,6 @@ import { straysTable } from './strays.ts'
 interface RemoveOptions extends AnyClusterOptions, ThrottleOptions {
   readonly above?: number
   readonly reduceReplicationFactor?: boolean
-  /** Alias of `reduceReplicationFactor`. */
-  readonly fewerCopies?: boolean
   readonly dryRun?: boolean
   readonly check?: boolean
   readonly drainOnly?: boolean
@@ -70,9 +68,6 @@ interface Removal {
 }
 
 const pollEveryMs = 250
-
-const mayReduceReplicas = (options: RemoveOptions): boolean =>
-  options.reduceReplicationFactor === true || options.fewerCopies === true
 
 const nodesText = (ids: readonly number[]): string => capitalize(formatNodes(ids, null))
 const nodesAre = (ids: readonly number[]): string =>
@@ -210,7 +205,7 @@ async function planMoves({ client, ids, options, connectionFlags }: Removal, lay
     throw new CliError(
       `${toPartitionName(mirror)} has no leader to copy from. Start node ${mirror.currentReplicas.join(' or ')} and repeat this command. ${uncleanElectionAlternatives}`,
     )
-  return planDecommission(layout, ids, mayReduceReplicas(options), connectionFlags)
+  return planDecommission(layout, ids, options.reduceReplicationFactor === true, connectionFlags)
 }
 
 /** Prints the plan. Throws, before changing anything, if the nodes cannot be removed. */

@@ -48,7 +48,6 @@ import {
   distinctNodes,
   logDirTargets,
   requestLogDirMoves,
-  resolvePlanLogDirs,
   toCancellation,
   tryLogDirQuery,
   withCurrentLogDirs,
@@ -121,14 +120,7 @@ const hasPlanArguments = (topics: readonly string[], options: ReassignOptions): 
   (topics[0] ?? options.file ?? options.partition ?? options.replicas ?? options.logDirs) !==
   undefined
 
-const loadPlan = (
-  client: ClusterClient,
-  file: string,
-  isVerifying = false,
-): Promise<readonly PartitionAssignment[]> =>
-  resolvePlanLogDirs(client, parsePlan(readText(file), file, printWarning), printWarning, {
-    isVerifying,
-  })
+const loadPlan = (file: string): readonly PartitionAssignment[] => parsePlan(readText(file), file)
 
 const visibleLogDirMoves = async (client: ClusterClient) =>
   (await tryLogDirQuery(client, () => fetchLogDirMoves(client), printWarning)) ?? []
@@ -146,7 +138,7 @@ async function loadMoves(
     }
     if (options.logDirs !== undefined)
       throw new UsageError('--file cannot be combined with --log-dirs. Use log_dirs in the file.')
-    return loadPlan(client, file, options.verify)
+    return loadPlan(file)
   }
   if (
     topic === undefined ||
@@ -162,9 +154,7 @@ async function loadMoves(
   const move = { topic, partition, replicas: parseBrokers('--replicas', replicas) }
   const paths = options.logDirs?.split(',').map(path => path.trim()) ?? []
   return [
-    withLogDirs(move, paths, problem => {
-      throw new UsageError(`--log-dirs ${problem}.`)
-    }),
+    withLogDirs(move, paths, problem => new UsageError(`--log-dirs ${problem}.`)),
   ]
 }
 
@@ -443,7 +433,7 @@ async function cancel(
   if (partition !== undefined && topics.length !== 1)
     throw new UsageError('--partition requires exactly one topic.')
   const named =
-    file === undefined ? null : new Set((await loadPlan(client, file)).map(toPartitionName))
+    file === undefined ? null : new Set(loadPlan(file).map(toPartitionName))
   const isSelected = (each: Pick<PartitionAssignment, 'topic' | 'partition'>): boolean =>
     (named?.has(toPartitionName(each)) ?? true) &&
     (topics.length === 0 || topics.includes(each.topic)) &&

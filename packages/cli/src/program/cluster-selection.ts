@@ -138,13 +138,6 @@ async function findBrokers(
   if (bootstrapServer !== undefined) return { source: 'cli' }
   if (context !== undefined) return { ...fromContext(readContexts(), context), source: 'cli' }
   if (dir === undefined) return defaultBrokers()
-  // For backward compatibility, TRIMARAN_BOOTSTRAP_SERVER takes precedence over `--dir` for
-  // commands that use the cluster's files.
-  if (usesClusterFiles && process.env[bootstrapServerEnvVar] !== undefined)
-    return {
-      source: 'default',
-      warning: `Using the brokers in ${bootstrapServerEnvVar} instead of those of --dir.`,
-    }
   const value = findRunningBootstrapServers(dir)
   if (value !== null)
     return {

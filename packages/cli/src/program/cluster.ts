@@ -97,7 +97,6 @@ export const cluster = commandGroup(
         ),
         '--reduce-replication-factor':
           'reduce the replication factor where every remaining node already has a replica',
-        '--fewer-copies': 'alias of --reduce-replication-factor',
         ...throttleOptions,
         '--cancel': 'cancel a removal: cancel its reassignments and uncordon the nodes',
         ...anyClusterOptions,
@@ -110,7 +109,6 @@ export const cluster = commandGroup(
           drainOnly: changesNothing,
           wait: changesNothing || (drainOnly === true && 'with --drain-only'),
           reduceReplicationFactor: cancels,
-          fewerCopies: cancels,
           throttle: cancels || (unthrottled === true && 'with --unthrottled'),
           unthrottled: cancels,
         }

@@ -67,7 +67,7 @@ const supportedProperty =
 const runtimeProperty = /^(?:javax?|jdk|sun|com\.sun|log4j2?|otel|kafka\.logs|zookeeper)\./
 
 /** True if a node uses the option, or reports it with the setting that it belongs to. */
-export function isHandled({ variable, text }: JvmOption, environment: Environment): boolean {
+function isHandled({ variable, text }: JvmOption, environment: Environment): boolean {
   const [, name] = /^-D([^=]+)/.exec(text) ?? []
   if (name === undefined) return false
   // Strimzi's options are read from every variable.

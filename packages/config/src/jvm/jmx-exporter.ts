@@ -1,6 +1,6 @@
 /**
  * Decides which ports of Prometheus JMX exporter agents a node opens. A problem never prevents
- * startup, because earlier releases ignored the agent.
+ * startup, because clients do not depend on the metrics port.
  */
 import { type HostPort, isWildcardHost } from '@trimaran/common'
 import { hasHttpTls } from '../security/http-tls.ts'

@@ -1,5 +1,4 @@
 /** Parses the settings with which a listener verifies OAUTHBEARER tokens. */
-import { ClusterError } from '@trimaran/common'
 import { readJvmTrustStore } from '@trimaran/security/jvm-trust-store'
 import { configError, type Setting } from '@trimaran/security/settings'
 import { splitList } from '../network/listeners.ts'
@@ -95,24 +94,11 @@ export function parseBearerConfig(settings: MechanismSettings): BearerConfig {
   const validator = chooseValidator(settings)
   if (validator === 'unsigned') return unsignedTokenConfig(settings)
   const parse = validator === 'kafka' ? kafkaTokenConfig : strimziTokenConfig
-  if (!requestsUnsignedTokens(settings)) return parse(settings)
-  // Releases before 0.7.0 accepted unsigned tokens here, so no problem may prevent startup.
-  settings.warn('OAUTHBEARER rejects unsigned tokens, because it has settings to verify tokens', {
-    key: findVerificationSetting(settings) ?? 'oauth.*',
-  })
-  return allowingStartup(() => {
-    const config = parse(settings)
-    return { ...config, keys: { ...config.keys, allowsStartup: true } }
-  })
-}
-
-function allowingStartup<Result>(parse: () => Result): Result {
-  try {
-    return parse()
-  } catch (error) {
-    if (!(error instanceof UnusableMechanism || error instanceof ClusterError)) throw error
-    throw new UnusableMechanism(error.message, { allowsStartup: true })
-  }
+  if (requestsUnsignedTokens(settings))
+    settings.warn('OAUTHBEARER rejects unsigned tokens, because it has settings to verify tokens', {
+      key: findVerificationSetting(settings) ?? 'oauth.*',
+    })
+  return parse(settings)
 }
 
 const isTrue = (value = ''): boolean => value.trim().toLowerCase() === 'true'
@@ -135,7 +121,7 @@ function kafkaTokenConfig(settings: MechanismSettings): SignedTokenConfig {
     )
   checkUrl(url, settings)
   const userClaim = setting(userClaimKey)?.value ?? 'sub'
-  const claims = allowingStartup(() => applyLeftoverOptions(settings, userClaim))
+  const claims = applyLeftoverOptions(settings, userClaim)
   return {
     kind: 'signed',
     userClaim,
@@ -205,8 +191,7 @@ function strimziTokenConfig(settings: MechanismSettings): SignedTokenConfig {
     skewMs: settings.number('sasl.oauthbearer.clock.skew.seconds') * 1000,
     ...claims,
     strimzi,
-    // Releases before 0.7.0 started without reading the plugin's files.
-    keys: { ...commonKeySettings(settings), ...keys, allowsStartup: true },
+    keys: { ...commonKeySettings(settings), ...keys },
   }
 }
 

@@ -51,8 +51,6 @@ export interface JwksConfig {
   readonly expiryMs?: number | undefined
   /** Selects keys as Strimzi does: by `kid` alone, and only those with `"use": "sig"`. */
   readonly selection?: { readonly ignoresUse: boolean }
-  /** An unreadable key file or trust store makes the mechanism unavailable, but the node starts. */
-  readonly allowsStartup?: boolean
 }
 
 export interface UnsignedTokenConfig extends ClaimSettings {

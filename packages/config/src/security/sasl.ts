@@ -40,7 +40,6 @@ export type MechanismConfig = { readonly sessionMaxMs: number } & (
 interface DisabledMechanism {
   readonly name: string
   readonly reason: string
-  readonly allowsStartup: boolean
 }
 
 export interface SaslListenerConfig {
@@ -121,7 +120,7 @@ export function resolveSaslListeners(
 function requireUsableListener(configs: readonly (SaslListenerConfig | undefined)[]): void {
   const reason = configs[0]?.disabled[0]?.reason
   const isUnusable = (config: SaslListenerConfig | undefined): boolean =>
-    config?.mechanisms.length === 0 && !config.disabled.some(each => each.allowsStartup)
+    config?.mechanisms.length === 0
   if (reason !== undefined && configs.every(isUnusable)) throw badConfig(reason)
 }
 
@@ -168,9 +167,9 @@ function resolveListenerMechanisms(
     `${enabledKey}: listener ${listener} ${problem}; use one or more of ${[...loginModules.keys()].join(', ')}`
   const mechanisms: MechanismConfig[] = []
   const disabled: DisabledMechanism[] = []
-  const disable = (name: string, { message: reason, allowsStartup }: UnusableMechanism): void => {
-    if (name === nodeMechanismOf(properties, listener) && !allowsStartup) throw badConfig(reason)
-    disabled.push({ name, reason, allowsStartup })
+  const disable = (name: string, { message: reason }: UnusableMechanism): void => {
+    if (name === nodeMechanismOf(properties, listener)) throw badConfig(reason)
+    disabled.push({ name, reason })
     warn('SASL mechanism disabled', { mechanism: name, reason })
   }
   const names = readEnabledMechanisms(properties, listener)

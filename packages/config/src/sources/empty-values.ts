@@ -41,8 +41,7 @@ export function dropInvalidEmptyValues(
     const message = 'configuration keys cannot be empty; using their defaults'
     notices.push({ level: 'warn', message, fields: { keys } })
   }
-  // Earlier releases treated an empty policy as `delete`. Warn now rather than let the disk fill
-  // up.
+  // An empty policy is valid, but is often an unset template variable, and lets the disk fill up.
   if (properties.get('log.cleanup.policy') === '') {
     notices.push({
       level: 'warn',

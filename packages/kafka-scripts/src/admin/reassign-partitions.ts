@@ -12,7 +12,7 @@ import {
   planJson,
   type PartitionAssignment,
 } from '@trimaran/admin/reassign-plan'
-import { printLine, printWarning, formatErrorMessage } from '@trimaran/terminal/output'
+import { printLine, formatErrorMessage } from '@trimaran/terminal/output'
 import { selectAction } from '../actions.ts'
 import { clusterOptions, controllerOption, readText, withCluster } from '../cluster.ts'
 import { KafkaApiError } from '../errors.ts'
@@ -28,7 +28,6 @@ import {
   logDirMoveStatus,
   logDirTargets,
   replicaName,
-  resolvePlanLogDirs,
   startLogDirMoves,
   toCancellation,
   withCurrentLogDirs,
@@ -106,10 +105,7 @@ async function executeAction(
   if (action === 'list') return list(client)
   if (action === 'generate') return generate(client, options)
   const file = options.require(planOption)
-  const parsed = parsePlan(readText(file), file, printWarning).toSorted(comparePartitions)
-  const plan = await resolvePlanLogDirs(client, parsed, printWarning, {
-    isVerifying: options.has('verify'),
-  })
+  const plan = parsePlan(readText(file), file).toSorted(comparePartitions)
   return { execute, verify, cancel }[action](client, plan, options)
 }
 

@@ -3,12 +3,11 @@ import { closeSync, openSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { isWildcardHost } from '@trimaran/common'
-import { selectScriptVariables } from '@trimaran/config/jvm'
 import { parseProperties } from '@trimaran/config/properties-file'
 import { StaticConfigResolver } from '@trimaran/config/provider-references'
 import type { StartedNode } from '@trimaran/server/run-node'
 import { RetriableError } from '@trimaran/client'
-import { shellEnvironment } from '@trimaran/local-cluster/processes/shell-environment'
+import { scriptNodeEnvironment } from '@trimaran/local-cluster/processes/shell-environment'
 import { mallocSettings, threadPoolSettings } from '@trimaran/local-cluster/processes/processes'
 import { UsageError, parseOverrides } from '@trimaran/common/tool'
 import { readText } from '../cluster.ts'
@@ -28,8 +27,6 @@ import {
   unusedRemoteZookeeperWarning,
   localPeerSettings,
 } from './zookeeper-mode.ts'
-import { printable } from '@trimaran/common/printable'
-import { printWarning } from '@trimaran/terminal/output'
 import { withClient } from '@trimaran/terminal/with-client'
 
 /**
@@ -70,14 +67,9 @@ export const serverStart: Script = {
     const usesDiscovery = await usesZookeeperDiscovery(properties)
     const notice = usesDiscovery ? null : unusedRemoteZookeeperWarning(properties)
     if (notice !== null) process.stderr.write(`${notice}\n`)
-    const { variables, withheld } = selectScriptVariables(process.env)
-    if (withheld.length > 0)
-      printWarning(
-        `The node ignores ${printable(withheld.join(', '))}. It reads such options from EXTRA_ARGS.`,
-      )
     const logs = logDirectory(context)
     if (options.has('daemon')) return startDaemon(context, logs)
-    await runInForeground({ file, overrides, properties, logs, usesDiscovery, variables })
+    await runInForeground({ file, overrides, properties, logs, usesDiscovery })
     return 0
   },
 }
@@ -149,8 +141,6 @@ interface ForegroundOptions {
   readonly logs: string
   /** True if the node discovers its peers through a real ZooKeeper. */
   readonly usesDiscovery: boolean
-  /** The JVM options for the node. */
-  readonly variables: NodeJS.ProcessEnv
 }
 
 async function runInForeground({
@@ -159,7 +149,6 @@ async function runInForeground({
   properties,
   logs,
   usesDiscovery,
-  variables,
 }: ForegroundOptions): Promise<void> {
   const peerSettings = usesDiscovery ? {} : await localPeerSettings(properties)
   const { runNode } = await import('@trimaran/server/run-node')
@@ -173,8 +162,7 @@ async function runInForeground({
     },
     // Kafka itself does not take settings from the environment; only its images do.
     environment: {
-      ...shellEnvironment(),
-      ...variables,
+      ...scriptNodeEnvironment(),
       STORAGE_FORMAT_ARGS: readFormatArguments(properties),
     },
     logFile: join(logs, 'server.log'),

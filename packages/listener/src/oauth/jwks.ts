@@ -47,9 +47,9 @@ export class Jwks {
    */
   static async open(source: JwksConfig, clock: Clock, logEvent: LogEvent): Promise<Jwks> {
     // Errors in the login module's own TLS options stop startup, as in Kafka.
-    if (!source.allowsStartup) await loadTlsOptions({ ...source, jvmTrustStore: undefined })
+    await loadTlsOptions({ ...source, jvmTrustStore: undefined })
     const jwks = new Jwks(source, clock, logEvent)
-    if (source.allowsStartup || new URL(source.url).protocol !== 'file:') void jwks.#refresh()
+    if (new URL(source.url).protocol !== 'file:') void jwks.#refresh()
     else {
       jwks.#keys = await jwks.#load().catch((error: unknown) => {
         throw configError(
@@ -65,7 +65,6 @@ export class Jwks {
 
   /** Throws what `open` would throw. It opens no connection. */
   static async check(source: JwksConfig, clock: Clock): Promise<void> {
-    if (source.allowsStartup) return
     if (new URL(source.url).protocol === 'file:') (await Jwks.open(source, clock, () => {})).close()
     else await loadTlsOptions({ ...source, jvmTrustStore: undefined })
   }

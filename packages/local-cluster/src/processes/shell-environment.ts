@@ -10,6 +10,14 @@ const isKafkaVariable = (name: string): boolean => name.startsWith('KAFKA_')
 export const shellEnvironment = (): NodeJS.ProcessEnv =>
   Object.fromEntries(Object.entries(process.env).filter(([name]) => !isKafkaVariable(name)))
 
+/** Kafka's start script passes variables such as KAFKA_OPTS to the broker's JVM, so they apply. */
+export const scriptNodeEnvironment = (): NodeJS.ProcessEnv =>
+  Object.fromEntries(
+    Object.entries(process.env).filter(
+      ([name]) => !isKafkaVariable(name) || allOptionVariables.includes(name),
+    ),
+  )
+
 /**
  * A Java agent in the shell's JAVA_TOOL_OPTIONS is meant for the user's programs. A node would open
  * a JMX exporter's port on all interfaces, and those programs could then not start.
