@@ -15,20 +15,21 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        # Not run here: kubernetes and wire need external tools (see CONTRIBUTING.md), and bench and
-        # more-bench need a dedicated machine.
+        # Not run here: kubernetes and wire-differences need external tools (see CONTRIBUTING.md),
+        # and bench and bench/checks need a dedicated machine.
         stages:
           - mutations
-          - coverage-points group-seeds dead-letter-seeds acls scale application-bugs dependency-bugs
+          - coverage-points group-seeds dead-letter-seeds acls scale applications dependency-bugs
           - chaos disks tiering bounds groups hostile
           - tiering-seeds
           - tier-recovery-seeds
           - mirror-seeds mirror/interruptions client-batches
           - disk-seeds registry-seeds registry
-          - old-clients test-server apache-tools streams on-top migration import features/mirror
+          - compat/clients test-server streams on-top move-from-kafka import features/mirror
+          - test-cluster/**/apache-* test-cluster/**/scripts-* consoles
           - any-language test-command/backpressure oauth-tokens
-          - manual tutorials images zookeeper more-console bench-tests
-          - installs releases runtimes
+          - manual walkthrough images testcontainers zookeeper console bench/test
+          - install releases runtimes
           - trial rolling-upgrade link-credentials cached-directory
           - kafka-launcher client-progress mutations/run seed-runner shrink election-model
           - differential expired-tombstone command-faults
@@ -52,7 +53,7 @@ jobs:
       - name: Install MariaDB for the Canal test
         if: contains(matrix.stages, 'on-top')
         run: sudo apt-get install -y -qq mariadb-server-core mariadb-client-core
-      - run: .ci/run extended ${{ matrix.stages }}
+      - run: set -f; .ci/run extended ${{ matrix.stages }}
 
   audit:
     runs-on: ubuntu-24.04

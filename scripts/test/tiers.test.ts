@@ -7,7 +7,7 @@ import { mayImport } from '../layers.ts'
 import { extraReportVariable } from '../tiers/extra-report.ts'
 import { listProjectFiles, listTestFiles, root } from '../tiers/projects.ts'
 import { countResults, runStage, toNodeArguments } from '../tiers/run-stage.ts'
-import { aliases, select, stagesOf } from '../tiers/selection.ts'
+import { select, stagesOf } from '../tiers/selection.ts'
 import { emptyTally, summaryText } from '../tiers/tally.ts'
 
 const allFiles = listTestFiles({ include: ['**/*.test.ts'] })
@@ -36,8 +36,10 @@ test('every package has tests in the first tier', () => {
 
 test('the nightly workflow runs every extended test that a hosted runner can run', () => {
   const workflow = readFileSync(join(root, '.github/workflows/nightly.yml'), 'utf8')
-  const listed = [...workflow.matchAll(/^ {10}- ([a-z /-]+)$/gm)].flatMap(row => row[1].split(' '))
-  const excluded = ['kubernetes', 'wire', 'bench', 'more-bench']
+  const listed = [...workflow.matchAll(/^ {10}- ([a-z /*.-]+)$/gm)].flatMap(row =>
+    row[1].split(' '),
+  )
+  const excluded = ['kubernetes', 'wire-differences', 'bench', 'bench/checks']
   expect(listed.filter(name => select('extended', [name]).length === 0)).toEqual([])
   expect(select('extended', [...listed, ...excluded])).toEqual(stagesOf('extended'))
 })
@@ -51,11 +53,6 @@ test.each([
   expect(select('test', [name])).toMatchObject([
     { name: 'packages', files: ['test-cluster/faults/chaos/leader-kill.smoke.test.ts'] },
   ])
-})
-
-test('every alias selects something', () => {
-  for (const [tier, names] of Object.entries(aliases))
-    expect(Object.keys(names).filter(name => select(tier, [name]).length === 0)).toEqual([])
 })
 
 test('a stage whose external tool is missing is skipped', async () => {
@@ -186,9 +183,4 @@ test('a file of another tier is rejected with the command that runs it', () => {
   const { status, stderr } = tiers('test', file)
   expect(status).toBe(2)
   expect(stderr).toContain(`Run: npm run test:ci -- ${file}\n`)
-})
-
-test('earlier stage names remain as aliases', () => {
-  const { stdout } = tiers('extended', 'bank', 'marks', '--list')
-  expect(stdout).toMatch(/^ {2}mutations .*\n {2}coverage-points .*\n$/)
 })

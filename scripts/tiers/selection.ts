@@ -5,37 +5,6 @@ import { type CommandStage, projectOf, stages, type TestStage, type Tier } from 
 export type SelectedTests = TestStage & { readonly files: string[] }
 export type SelectedStage = CommandStage | SelectedTests
 
-/** Released documentation uses these names. Each stands for a stage, a folder or a pattern. */
-export const aliases: Readonly<Partial<Record<Tier, Readonly<Record<string, string>>>>> = {
-  test: { cores: 'packages', smoke: '{examples,test-cluster}/**/*.smoke.*' },
-  ci: {
-    'more-packages': 'packages',
-    'more-cli': 'packages/{cli,kafka-scripts,perf}/test/*.heavy.*',
-    measuring: 'serial',
-    simulator: 'test-cluster/*/{sim,scale,checkers,differential}/**',
-    'bad-input': 'hostile',
-    clients: 'test-cluster/*/{compat,groups}/**',
-    recovery: 'test-cluster/*/{{recipes,full-disk,tiering}/**,hostile/*corruption.*}',
-  },
-  extended: {
-    bank: 'mutations',
-    marks: 'coverage-points',
-    'application-bugs': 'applications',
-    'more-chaos': 'chaos',
-    operator: 'operator-at-length',
-    migration: 'move-from-kafka',
-    'bench-tests': 'bench/test',
-    'more-bench': 'bench/checks',
-    'old-clients': 'compat/clients',
-    'apache-tools': 'test-cluster/compatibility/compat/**/{apache-*,scripts-*,consoles.*}',
-    tutorials: 'walkthrough',
-    images: 'test-cluster/compatibility/compat/{images/*,testcontainers.*}',
-    'more-console': 'console',
-    installs: 'install',
-    wire: 'wire-differences',
-  },
-}
-
 /** Returns all stages of a tier. A test file runs in the last stage whose pattern matches it. */
 export function stagesOf(tier: Tier): SelectedStage[] {
   const ofTier = stages.filter(
@@ -54,10 +23,9 @@ export function stagesOf(tier: Tier): SelectedStage[] {
 export function select(tier: Tier, names: readonly string[]): SelectedStage[] {
   const all = stagesOf(tier)
   if (names.length === 0) return all
-  const resolved = names.map(name => aliases[tier]?.[name] ?? name)
-  const filters = resolved.filter(name => !all.some(stage => stage.name === name)).map(toFilter)
+  const filters = names.filter(name => !all.some(stage => stage.name === name)).map(toFilter)
   return all.flatMap(stage => {
-    if (resolved.includes(stage.name)) return [stage]
+    if (names.includes(stage.name)) return [stage]
     if ('command' in stage) return []
     const files = stage.files.filter(file => filters.some(matches => matches(file)))
     return files.length === 0 ? [] : [{ ...stage, files }]

@@ -185,7 +185,9 @@ test.each([
   'oauth.username.claim=sub oauth.fallback.username.claim=client_id',
 ])("%s disables Kafka's validator", options => {
   for (const handler of [{}, kafkaHandler])
-    expect(load(options, { ...kafkaUrl, ...withScram, ...handler }).reason).toContain(strimzi[handlerKey])
+    expect(load(options, { ...kafkaUrl, ...withScram, ...handler }).reason).toContain(
+      strimzi[handlerKey],
+    )
 })
 
 test("Kafka's validator checks the token type if the plugin's validator was configured", () => {

@@ -128,7 +128,7 @@ async function main(args: string[]): Promise<void> {
     process.exitCode = await runRatios(args, root, log)
     return
   }
-  const options = parseOptions(args, text => log(`warning: ${text}`))
+  const options = parseOptions(args)
   if (options.help) process.stdout.write(usage)
   if (options.help || options.workloads.length === 0) return
   const { samples, isMeasuring } = options

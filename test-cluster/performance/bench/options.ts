@@ -44,49 +44,20 @@ ${workloads.map(({ name, title, isOptional }) => `  ${name.padEnd(32)} ${isOptio
 Exits with code 1 if a measured workload fails or misses a target, and 2 on a usage error.
 `
 
-const replacedWorkloads = new Map([
-  ['awaited', ['replicated-sync']],
-  ['security', ['tls']],
-  ['single-node', ['sync', 'compression']],
-  ['sustained', ['replicated-produce']],
-  ['throughput', ['replicated-produce', 'replicated-consume']],
-])
-const movedToChecks = ['endurance', 'hostile', 'mistaken-fences', 'quotas']
-const removedWorkloads = [
-  'console',
-  'fsync',
-  'groups',
-  'idle',
-  'mixed',
-  'secured-start',
-  'silent-partition',
-  'simulator',
-  'topics',
-  'trickle',
-]
-
-type Warn = (text: string) => void
-
-function resolveName(name: string, warn: Warn): string[] {
+function resolveName(name: string): string[] {
   const matches = workloads.filter(workload => workload.name === name || workload.suite === name)
-  if (matches.length > 0) return matches.map(workload => workload.name)
-  const replacements = replacedWorkloads.get(name)
-  if (replacements !== undefined) warn(`"${name}" was replaced by ${replacements.join(' and ')}.`)
-  else if (movedToChecks.includes(name))
-    warn(`"${name}" is now a test: npm run test:extended -- more-bench`)
-  else if (removedWorkloads.includes(name)) warn(`"${name}" was removed and is skipped.`)
-  else throw new UsageError(`Unknown workload "${name}".`)
-  return replacements ?? []
+  if (matches.length === 0) throw new UsageError(`Unknown workload "${name}".`)
+  return matches.map(workload => workload.name)
 }
 
 /** Returns the rounds by workload name. The key of the value for all workloads is null. */
-function parseRounds(text: string | undefined, warn: Warn): Map<string | null, number> {
+function parseRounds(text: string | undefined): Map<string | null, number> {
   const rounds = new Map<string | null, number>()
   for (const part of text?.split(',') ?? []) {
     const [, name, count] = /^(?:([^=]+)=)?(\d+)$/.exec(part.trim()) ?? []
     if (!(Number(count) >= 1))
       throw new UsageError(`Invalid --rounds value "${part}": expected N or NAME=N, with N ≥ 1.`)
-    for (const key of name === undefined ? [null] : resolveName(name, warn))
+    for (const key of name === undefined ? [null] : resolveName(name))
       rounds.set(key, Number(count))
   }
   return rounds
@@ -108,11 +79,6 @@ function parseFlags(args: string[]) {
     readme: flag,
     pages: flag,
     help: { ...flag, short: 'h' },
-    beside: text,
-    'beside-control': text,
-    'beside-name': text,
-    'perf-test': text,
-    loads: text,
   }
   try {
     return parseArgs({ args, options }).values
@@ -123,7 +89,7 @@ function parseFlags(args: string[]) {
 
 export type Options = ReturnType<typeof parseOptions>
 
-export function parseOptions(args: string[], warn: Warn) {
+export function parseOptions(args: string[]) {
   const flags = parseFlags(args)
   const { only, again, readme, pages, smoke } = flags
   if (only && (readme || again))
@@ -131,10 +97,6 @@ export function parseOptions(args: string[], warn: Warn) {
   if (pages && (readme || only || again || flags.release !== undefined))
     throw new UsageError('--pages cannot be combined with --readme, --only, --again or --release.')
   if (smoke && (readme || pages)) throw new UsageError('A --smoke run cannot be published.')
-  for (const name of ['beside-control', 'beside-name', 'perf-test', 'loads'] as const)
-    if (flags[name] !== undefined) warn(`--${name} is deprecated and has no effect.`)
-  if (flags.beside !== undefined)
-    warn('--beside is deprecated. Its addresses are ignored, and it starts Kafka as --kafka does.')
   const release = flags.release === undefined ? null : findRelease(flags.release)
   if (flags.release !== undefined && release === null)
     throw new UsageError(
@@ -143,15 +105,15 @@ export function parseOptions(args: string[], warn: Warn) {
     )
   const names = (only ?? again)
     ?.flatMap(list => list.split(','))
-    .flatMap(name => resolveName(name, warn))
+    .flatMap(name => resolveName(name))
   const isSavedByDefault = again !== undefined || (only === undefined && !smoke)
   return {
     workloads: workloads.filter(({ name, isOptional }) => names?.includes(name) ?? !isOptional),
-    rounds: parseRounds(flags.rounds, warn),
+    rounds: parseRounds(flags.rounds),
     samples: flags.samples ?? (isSavedByDefault ? join(import.meta.dirname, 'samples.json') : null),
     release,
     profileDirectory: flags.profile,
-    hasKafka: flags.kafka || readme || flags.beside !== undefined,
+    hasKafka: flags.kafka || readme,
     isSmoke: smoke,
     isFullRun: only === undefined,
     isRepeat: again !== undefined,

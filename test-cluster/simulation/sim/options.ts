@@ -56,9 +56,9 @@ Usage: node test-cluster/simulation/sim/main.ts OPTIONS
   --bug NAME               apply a mutation and stop at the first seed that detects it:
                            ${bugNames.join(' ')}
   --mutations              report what detects each mutation, or only --bug NAME, and the score;
-                           seeds run for 6 s, and --seeds N overrides the budgets (alias: --bank)
+                           seeds run for 6 s, and --seeds N overrides the budgets
   --coverage-points        continue until every coverage point is reached, and fail after three
-                           times the requested seeds (alias: --marks)
+                           times the requested seeds
   --json                   print the summary as JSON
 
 Exit codes: 1 undetected mutation, 2 usage error, 127 crash, 128 liveness, 129 correctness.`
@@ -90,10 +90,8 @@ function parsed(args: readonly string[]): RunOptions {
       groups: { type: 'boolean' },
       trace: { type: 'boolean', default: false },
       mutations: { type: 'boolean', default: false },
-      bank: { type: 'boolean', default: false },
       missing: { type: 'boolean', default: false },
       'coverage-points': { type: 'boolean', default: false },
-      marks: { type: 'boolean', default: false },
       shrink: { type: 'boolean', default: false },
       replay: { type: 'string' },
       focus: { type: 'string' },
@@ -112,7 +110,7 @@ function parsed(args: readonly string[]): RunOptions {
       '--missing was removed because no seeds are stored; for a longer search, use --mutations --bug NAME --seeds N',
     )
   }
-  const bank = values.mutations || values.bank
+  const bank = values.mutations
   const { focus = bug === null ? undefined : mutations[bug].focus } = values
   if (focus !== undefined && !isFocusName(focus)) {
     throw new UsageError(`unknown focus ${focus}; choose from ${focusNames.join(', ')}`)
@@ -136,7 +134,7 @@ function parsed(args: readonly string[]): RunOptions {
     stopsAtFirst: bug !== null,
     bank,
     bankSeeds: isSingle || values.seeds !== undefined ? seeds : null,
-    marks: values['coverage-points'] || values.marks,
+    marks: values['coverage-points'],
     shrinks: values.shrink,
     replay: values.replay ?? null,
   }

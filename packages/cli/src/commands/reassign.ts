@@ -153,9 +153,7 @@ async function loadMoves(
   }
   const move = { topic, partition, replicas: parseBrokers('--replicas', replicas) }
   const paths = options.logDirs?.split(',').map(path => path.trim()) ?? []
-  return [
-    withLogDirs(move, paths, problem => new UsageError(`--log-dirs ${problem}.`)),
-  ]
+  return [withLogDirs(move, paths, problem => new UsageError(`--log-dirs ${problem}.`))]
 }
 
 async function fetchTopics(
@@ -432,8 +430,7 @@ async function cancel(
   const { file, partition } = options
   if (partition !== undefined && topics.length !== 1)
     throw new UsageError('--partition requires exactly one topic.')
-  const named =
-    file === undefined ? null : new Set(loadPlan(file).map(toPartitionName))
+  const named = file === undefined ? null : new Set(loadPlan(file).map(toPartitionName))
   const isSelected = (each: Pick<PartitionAssignment, 'topic' | 'partition'>): boolean =>
     (named?.has(toPartitionName(each)) ?? true) &&
     (topics.length === 0 || topics.includes(each.topic)) &&

@@ -43,24 +43,15 @@ function temporaryDirectory(): string {
   return directory
 }
 
-test('deprecated flags and removed workloads cause warnings', () => {
-  const warnings: string[] = []
-  const args = '--only awaited,trickle --rounds 2,hostile=3 --loads kcat --beside a:1'.split(' ')
-  const options = parseOptions(args, text => warnings.push(text))
-  expect(options).toMatchObject({ workloads: [{ name: 'replicated-sync' }], hasKafka: true })
-  expect(warnings).toHaveLength(5)
-  expect(parseOptions(['--only', 'trickle'], () => {}).workloads).toEqual([])
-})
-
-test.each(['--only typo', '--rounds 0', '--smoke --readme', '--release no-such-commit'])(
+test.each(['--only typo', '--loads kcat', '--rounds 0', '--smoke --readme', '--release no-such-commit'])(
   '%s is a usage error',
   args => {
-    expect(() => parseOptions(args.split(' '), () => {})).toThrow(UsageError)
+    expect(() => parseOptions(args.split(' '))).toThrow(UsageError)
   },
 )
 
 test('a default run covers every target, and repeats all but the longest round', () => {
-  const names = parseOptions([], () => {}).workloads.map(({ name }) => name)
+  const names = parseOptions([]).workloads.map(({ name }) => name)
   expect(selectTargets('565b1ec0').filter(([name]) => !names.includes(name))).toEqual([])
   expect(workloads.filter(({ rounds }) => rounds < 3)).toMatchObject([{ name: 'long-produce' }])
 })
@@ -153,7 +144,7 @@ test.runIf(isLinux && installed('go', ['version'], 'the benchmark needs Go'))(
     const args = [join(import.meta.dirname, '../main.ts'), '--smoke', '--samples', file]
     await runOk(process.execPath, args, { timeoutMs: 890_000 })
     const saved = loadResults(file).workloads
-    for (const { name } of parseOptions([], () => {}).workloads)
+    for (const { name } of parseOptions([]).workloads)
       expect(saved[name]?.samples.current[0]?.value).toBeGreaterThan(0)
   },
 )

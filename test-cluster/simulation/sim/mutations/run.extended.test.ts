@@ -66,9 +66,7 @@ test('--seeds overrides the budgets, a mutation sets its focus, and --missing na
   expect(parseOptions(['--mutations', '--missing'])).toContain('--mutations --bug NAME --seeds N')
 })
 
-test('--bank and --marks are aliases of --mutations and --coverage-points', () => {
+test('--mutations and --coverage-points select their modes', () => {
   expect(parseOptions(['--mutations'])).toMatchObject({ bank: true, seconds: 6 })
-  expect(parseOptions(['--bank'])).toEqual(parseOptions(['--mutations']))
   expect(parseOptions(['--coverage-points'])).toMatchObject({ marks: true })
-  expect(parseOptions(['--marks'])).toEqual(parseOptions(['--coverage-points']))
 })
