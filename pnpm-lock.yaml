@@ -508,6 +508,9 @@ importers:
       fastest-levenshtein:
         specifier: 'catalog:'
         version: 1.0.16
+      yaml:
+        specifier: 'catalog:'
+        version: 2.9.1
     devDependencies:
       fast-check:
         specifier: 'catalog:'

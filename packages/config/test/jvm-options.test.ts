@@ -66,6 +66,10 @@ test.each([
   ['{"httpServer": {\n"ssl": {}}}', [tls]],
   ['base: &base\n  ssl: {}\nhttpServer:\n  threads:\n  <<: *base', [tls]],
   ['  httpServer:\n    authentication:', [token]],
+  ['"http\\u0053erver": { ssl: {} }', [tls]],
+  ['rules: [', [token, tls]],
+  ['httpServer: *missing', [token, tls]],
+  ['httpServer: [ssl]', [token, tls]],
   [null, [token, tls]],
 ])('the port of an agent with the file %j opens only with equal protection', (text, needed) => {
   const path = text === null ? join(directory, 'missing.yml') : saved(text)
@@ -78,6 +82,12 @@ test.each([
   const config = load(needed)
   expect(config.exporterListeners).toMatchObject([{ isProtected: true }])
   expect(warningsOf(config)).toEqual([])
+})
+
+test('a syntax error is reported by its line, without the text', () => {
+  const warnings = JSON.stringify(warningsOf(withAgent('7071', saved('a: 1\nb: hunter2: c'))))
+  expect(warnings).toContain('invalid YAML in line 2')
+  expect(warnings).not.toContain('hunter2')
 })
 
 test('other settings of the HTTP server need no protection, and a custom path is reported', () => {

@@ -1,3 +1,4 @@
+import { closest } from 'fastest-levenshtein'
 import { compressions, type Compression } from '@trimaran/protocol'
 import { isSecurityProperty } from '@trimaran/client/security'
 import type { ProduceOptions } from '@trimaran/perf'
@@ -76,32 +77,10 @@ export function producerProperties(lines: readonly string[]): Properties {
         const read = Object.hasOwn(properties, key) ? properties[key] : undefined
         if (read === undefined) {
           throw new UsageError(
-            `The load generator has no producer property "${key}". Did you mean ${nearest(key)}? Supported properties: ${Object.keys(properties).join(', ')}.`,
+            `The load generator has no producer property "${key}". Did you mean ${closest(key, Object.keys(properties))}? Supported properties: ${Object.keys(properties).join(', ')}.`,
           )
         }
         return read(key, line.slice(index + 1))
       }),
   ) as Properties
-}
-
-function nearest(key: string): string {
-  const names = Object.keys(properties)
-  return names.reduce((best, name) => (distance(key, name) < distance(key, best) ? name : best))
-}
-
-/** Counts the letters to insert, remove or change (the Levenshtein distance). */
-function distance(a: string, b: string): number {
-  let row = Array.from({ length: b.length + 1 }, (_, index) => index)
-  for (let i = 1; i <= a.length; i++) {
-    const next = [i]
-    for (let j = 1; j <= b.length; j++) {
-      next[j] = Math.min(
-        (row[j] as number) + 1,
-        (next[j - 1] as number) + 1,
-        (row[j - 1] as number) + (a[i - 1] === b[j - 1] ? 0 : 1),
-      )
-    }
-    row = next
-  }
-  return row[b.length] as number
 }

@@ -1,5 +1,6 @@
 /** Reads the settings of the HTTP server from a JMX exporter's YAML file. */
 import { readFileSync, statSync } from 'node:fs'
+import { parse, YAMLError } from 'yaml'
 import { decodeTextFile } from '@trimaran/common/text-file'
 
 export interface ExporterFile {
@@ -20,31 +21,34 @@ export function readExporterFile(path: string): ExporterFile {
     const stats = statSync(path)
     if (!stats.isFile()) return { ...unknown, problem: 'not a regular file' }
     if (stats.size > sizeBytesMax) return { ...unknown, problem: 'larger than 4 MiB' }
-    return scanExporterFile(decodeTextFile(readFileSync(path)))
+    return parseExporterFile(decodeTextFile(readFileSync(path)))
   } catch (error) {
-    return { ...unknown, problem: (error as NodeJS.ErrnoException).code ?? String(error) }
+    // The library's message quotes the file, which may contain a password.
+    if (error instanceof YAMLError)
+      return { ...unknown, problem: `invalid YAML in line ${error.linePos?.[0].line}` }
+    return {
+      ...unknown,
+      problem: (error as NodeJS.ErrnoException).code ?? (error as Error).message,
+    }
   }
 }
 
-/**
- * Searches for keys instead of parsing YAML. If the structure is unclear, it searches the whole
- * file, so a mistake can only keep the port closed.
- */
-function scanExporterFile(text: string): ExporterFile {
-  const server = httpServerSection(text.replaceAll(/^[ \t]*#.*$/gm, ''))
-  const hasKey = (names: string): boolean => new RegExp(`\\b(?:${names})["']?\\s*:`).test(server)
+function parseExporterFile(text: string): ExporterFile {
+  // As in the agent's parser, `<<` merges mappings, and the last of two equal keys applies.
+  const document: unknown = parse(text, { merge: true, uniqueKeys: false, logLevel: 'error' })
+  // The top-level `ssl` key is for remote JMX.
+  const server = toMapping(toMapping(document, 'the file')['httpServer'], 'httpServer')
+  const { mutualTLS = false } = toMapping(server['ssl'], 'httpServer.ssl')
+  const { path } = toMapping(server['metrics'], 'httpServer.metrics')
   return {
-    hasTls: hasKey('ssl'),
-    hasAuthentication: hasKey('authentication|mutualTLS'),
-    metricsPath: /\bpath["']?\s*:\s*["']?(\/[\w./-]*)/.exec(server)?.[1] ?? '/metrics',
+    hasTls: 'ssl' in server,
+    hasAuthentication: 'authentication' in server || mutualTLS !== false,
+    metricsPath: typeof path === 'string' ? path : '/metrics',
   }
 }
 
-/** The top-level `ssl` key is for remote JMX, and rules often mention authentication. */
-function httpServerSection(text: string): string {
-  const count = text.split('httpServer').length - 1
-  if (count === 0) return ''
-  const [block] = /^httpServer:[ \t]*(?:#.*)?(?:[\r\n]+[ \t].*)*/m.exec(text) ?? []
-  const isPlainBlock = block !== undefined && /\n\s*\w+:/.test(block) && !/[*{]/.test(block)
-  return count === 1 && isPlainBlock ? block : text
+function toMapping(value: unknown, name: string): Readonly<Record<string, unknown>> {
+  if (value === null || value === undefined) return {}
+  if (Object.getPrototypeOf(value) !== Object.prototype) throw new Error(`${name} is not a mapping`)
+  return value as Record<string, unknown>
 }

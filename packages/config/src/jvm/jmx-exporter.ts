@@ -3,12 +3,13 @@
  * startup, because clients do not depend on the metrics port.
  */
 import { type HostPort, isWildcardHost } from '@trimaran/common'
+import { readExporterFile } from '../exporter-file.lazy.ts'
 import { hasHttpTls } from '../security/http-tls.ts'
 import type { ConfigNotice } from '../notices.ts'
 import { registryAddresses } from '../network/registry-listener.ts'
 import { hasSecret } from '../security/secrets.ts'
 import type { ExporterListener, ServerConfig } from '../server-config.ts'
-import { type ExporterFile, readExporterFile } from './exporter-file.ts'
+import type { ExporterFile } from './exporter-file.ts'
 import { metricsUrlFields } from './http-urls.ts'
 import { type JvmOption, optionName } from './options.ts'
 
@@ -122,7 +123,7 @@ function findProblem(
     return { reason: `${path} requires authentication or TLS`, hint: `set ${missing}` }
   return {
     reason: `cannot read ${path} (${file.problem}), which may require authentication or TLS`,
-    hint: `mount the agent's file there, or set ${missing}`,
+    hint: `provide a valid file there, or set ${missing}`,
   }
 }
 

@@ -2,13 +2,14 @@
  * Finds security settings that the node would ignore. If that would grant access, the node does not
  * start. Otherwise it warns.
  */
+import { distance } from 'fastest-levenshtein'
 import { type SecurityProtocol, usesSasl, usesTls } from '@trimaran/common'
 import { parseJaasConfig, parseSystemProperties } from '@trimaran/security/jaas'
 import { readJvmTrustStore } from '@trimaran/security/jvm-trust-store'
 import { nonBlank, createSettingsLookup } from '@trimaran/security/settings'
 import type { Environment } from '../sources/environment.ts'
 import { httpListenerName } from '../security/http-tls.ts'
-import { editDistance, kindOfKey, normalizeKey, typosMax } from './known-keys.ts'
+import { kindOfKey, normalizeKey, typosMax } from './known-keys.ts'
 import { mappedProtocol } from '../network/listener-protocols.ts'
 import { badConfig, type ConfigNotice } from '../notices.ts'
 import { hasRegistryTls, registryListenerName } from '../network/registry-listener.ts'
@@ -146,8 +147,7 @@ function intendedKey(key: string, { name, prefixes }: Restriction): string | nul
   const distanceMax = kindOfKey(key) === 'unknown' ? typosMax : 0
   const candidates = prefixes.map(prefix => prefix + name)
   return (
-    candidates.find(each => editDistance(normalizeKey(key), normalizeKey(each)) <= distanceMax) ??
-    null
+    candidates.find(each => distance(normalizeKey(key), normalizeKey(each)) <= distanceMax) ?? null
   )
 }
 

@@ -1,4 +1,5 @@
 /** Classifies and validates the keys of a node's static configuration. */
+import { distance } from 'fastest-levenshtein'
 import {
   brokerConfigs,
   groupSettingsWarnings,
@@ -153,10 +154,10 @@ export function findClosestMatch(word: string, candidates: Iterable<string>): st
   let bestDistance = Math.floor(word.length / 3) + 1
   for (const candidate of candidates) {
     if (Math.abs(candidate.length - word.length) >= bestDistance) continue
-    const distance = editDistance(word, candidate)
-    if (distance < bestDistance) {
+    const edits = distance(word, candidate)
+    if (edits < bestDistance) {
       best = candidate
-      bestDistance = distance
+      bestDistance = edits
     }
   }
   return best
@@ -170,17 +171,4 @@ export const normalizeKey = (key: string): string => key.toLowerCase().replaceAl
 
 /** Whether `name` is one of the keys, apart from typos. */
 export const resembles = (name: string, ...keys: readonly string[]): boolean =>
-  keys.some(key => editDistance(normalizeKey(name), normalizeKey(key)) <= typosMax)
-
-export function editDistance(a: string, b: string): number {
-  let previous = Array.from({ length: b.length + 1 }, (_, index) => index)
-  for (let row = 1; row <= a.length; row++) {
-    const current = [row]
-    for (let column = 1; column <= b.length; column++) {
-      const replaced = (previous[column - 1] ?? 0) + (a[row - 1] === b[column - 1] ? 0 : 1)
-      current.push(Math.min(replaced, (previous[column] ?? 0) + 1, (current[column - 1] ?? 0) + 1))
-    }
-    previous = current
-  }
-  return previous[b.length] ?? 0
-}
+  keys.some(key => distance(normalizeKey(name), normalizeKey(key)) <= typosMax)
