@@ -1,6 +1,5 @@
 import { startCluster } from '@trimaran/testkit'
 import { expect, test } from 'vitest'
-import { sizeText } from '../src/commands/topic-sizes.ts'
 import { command, commandFor } from '@trimaran/test-support/cli/in-process-cli'
 import { startTrimaran } from '@trimaran/test-support/cli/local-cli'
 import { sharedCluster } from '@trimaran/test-support/cli/fixtures'
@@ -83,14 +82,7 @@ test('topics list --size shows the size of each topic and the free disk space', 
   expect(topics[0].largestPartitionBytes).toBeGreaterThan(200_000)
   expect(topics[0].sizeBytes).toBeGreaterThan(600_000)
   expect(disks.map(({ node }: { node: number }) => node)).toEqual([1, 2, 3])
-  expect((await trimaran('topics list --size')).stdout).toMatch(/large +1 +60\d KB +200 KB/)
-  expect([0, 999, 1000, 123_456_789, 9.9e15].map(sizeText)).toEqual([
-    '0 B',
-    '999 B',
-    '1.0 KB',
-    '123 MB',
-    '9900 TB',
-  ])
+  expect((await trimaran('topics list --size')).stdout).toMatch(/large +1 +60\d kB +200 kB/)
 })
 
 test('a request that gets NOT_CONTROLLER is sent to the controller', async () => {

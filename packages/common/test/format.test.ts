@@ -2,15 +2,15 @@ import { expect, test } from 'vitest'
 import { formatBytes, formatNodes } from '../src/text/format.ts'
 
 test.each([
-  [0, '0 B', '0 B', '0 B'],
-  [1000, '1 kB', '1.0 KB', '1.0 kB'],
-  [99_960, '100 kB', '100.0 KB', '100 kB'],
-  [999_600, '1000 kB', '1000 KB', '1.0 MB'],
-  [14_600_000_000, '14.6 GB', '14.6 GB', '14.6 GB'],
-  [9.9e15, '9900 TB', '9900 TB', '9.9 PB'],
-])('formats %d bytes in each style', (bytes, ...expected) => {
-  const styles = ['prose', 'table', 'web'] as const
-  expect(styles.map(style => formatBytes(bytes, style))).toEqual(expected)
+  [0, '0 B'],
+  [999.4, '999 B'],
+  [1000, '1 kB'],
+  [99_960, '100 kB'],
+  [999_600, '1 MB'],
+  [14_600_000_000, '14.6 GB'],
+  [9.9e15, '9.9 PB'],
+])('formats %d bytes as %s', (bytes, expected) => {
+  expect(formatBytes(bytes)).toBe(expected)
 })
 
 test('formats lists of nodes', () => {

@@ -58,7 +58,7 @@ export const formatApproximateDuration = (ms: number): string =>
     .split(' ', 2)
     .join(' ')
 
-export const formatSize = (bytes: number): string => formatBytes(Math.max(0, bytes), 'prose')
+export const formatSize = (bytes: number): string => formatBytes(Math.max(0, bytes))
 
 export const isInternalTopic = (topic: string): boolean => topic.startsWith('__')
 

@@ -39,7 +39,7 @@ export function verifySegments(
       expiredBytesByTopic.set(topicName, bytes + (expiredBytesByTopic.get(topicName) ?? 0))
   }
   for (const [topic, bytes] of expiredBytesByTopic) {
-    const message = `Topic ${topic} has ${formatBytes(bytes, 'prose')} of records that Kafka has kept, but that retention.ms=${configOf(topic).retentionMs} will delete. If that is not intended, copy Kafka's log.retention.* and log.cleanup.policy settings.`
+    const message = `Topic ${topic} has ${formatBytes(bytes)} of records that Kafka has kept, but that retention.ms=${configOf(topic).retentionMs} will delete. If that is not intended, copy Kafka's log.retention.* and log.cleanup.policy settings.`
     issues.push(planWarning(message))
   }
   return issues

@@ -180,7 +180,7 @@ export function assignPartitionsToLogDirs(
   for (const [{ freeBytes }, sharing] of Map.groupBy(placements, volumeOf)) {
     if (freeBytes >= 0) continue
     const paths = sharing.map(({ path }) => path).join(', ')
-    const message = `Not enough space in ${paths}. Free another ${formatBytes(-freeBytes, 'prose')}, or use a larger volume.`
+    const message = `Not enough space in ${paths}. Free another ${formatBytes(-freeBytes)}, or use a larger volume.`
     issues.push(planError(message))
   }
   for (const [pool, sharing] of Map.groupBy(placements, each => volumeOf(each).pool))
@@ -204,6 +204,6 @@ function checkPool(pool: string, datasets: ReadonlyMap<Volume, LogDirAssignment[
   if (datasets.size < 2 || neededBytes <= poolFreeBytes) return []
   const message =
     `Several log directories share the ZFS pool ${pool}, and need ` +
-    `${formatBytes(neededBytes, 'prose')} together. Check with zfs list that it has that space.`
+    `${formatBytes(neededBytes)} together. Check with zfs list that it has that space.`
   return [planWarning(message)]
 }

@@ -1,4 +1,5 @@
 /** A client for any registry with Confluent's REST API. Responses are validated before use. */
+import { formatBytes } from '@trimaran/common/format'
 import { schemaTypes, type SchemaSource, type SchemaType } from '@trimaran/schema/format'
 import type { RegistryResponse } from './exchange.ts'
 import { RegistryClientError, type RegistryTransport } from './rest-transport.ts'
@@ -139,7 +140,7 @@ export class RegistryClient {
         throw invalid(`the referenced schema ${name.slice(0, 80)} is not in the registry`)
       characters += referenced.schema.length
       if (characters > referencedCharactersMax)
-        throw invalid(`the referenced schemas exceed ${referencedCharactersMax / 1_000_000} MB`)
+        throw invalid(`the referenced schemas exceed ${formatBytes(referencedCharactersMax)}`)
       for (const reference of referenced.references) await visit(reference)
       found.push({ name, text: referenced.schema })
     }

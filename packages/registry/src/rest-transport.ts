@@ -1,13 +1,10 @@
 /** Sends registry requests over HTTP, with failover between URLs. */
 import { unescape } from 'node:querystring'
 import type { ConnectionOptions } from 'node:tls'
+import { formatBytes } from '@trimaran/common/format'
 import { HttpClient } from '@trimaran/security/http-client'
-import {
-  HttpTimeoutError,
-  ProxyError,
-  proxyErrorPage,
-  ResponseTooLargeError,
-} from '@trimaran/security/http-errors'
+import { HttpTimeoutError, ProxyError, proxyErrorPage } from '@trimaran/security/http-errors'
+import { BodyTooLargeError } from '@trimaran/security/read-body'
 import type { RegistryRequest, RegistryResponse } from './exchange.ts'
 
 export type RegistryTransport = (
@@ -130,8 +127,8 @@ async function send(
       throw proxyErrorPage(proxy, status)
     return { status, body: text }
   } catch (error) {
-    if (error instanceof ResponseTooLargeError) {
-      const problem = `the registry's response is larger than ${responseBytesMax / 1_000_000} MB`
+    if (error instanceof BodyTooLargeError) {
+      const problem = `the registry's response is larger than ${formatBytes(responseBytesMax)}`
       throw new RegistryClientError('invalid', problem)
     }
     const registry = `the schema registry at ${label ?? url.origin}`

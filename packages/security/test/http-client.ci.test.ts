@@ -84,7 +84,7 @@ describe.each(['http', 'https'])('an %s request', scheme => {
     const large = await startServer(scheme, (_, response) =>
       response.end(Buffer.alloc(2 ** 20 + 1)),
     )
-    await expect(post(large.url)).rejects.toThrow('larger than 1 MiB')
+    await expect(post(large.url)).rejects.toThrow('larger than 1 MB')
     const moved = await startServer(scheme, (_, response) =>
       response.writeHead(307, { location: large.url }).end(),
     )

@@ -30,7 +30,7 @@ export function formatRate(value: Maybe<number>): string {
 }
 
 export const formatSize = (value: Maybe<number>): string =>
-  value === null || value === undefined ? unknownText : formatBytes(value, 'web')
+  value === null || value === undefined ? unknownText : formatBytes(value)
 
 export const formatByteRate = (value: Maybe<number>): string =>
   value === null || value === undefined ? unknownText : `${formatSize(value)}/s`

@@ -19,7 +19,7 @@ test('a number of 64 bits keeps its digits', () => {
 test('rounding carries into the next unit', () => {
   expect([999, 999_600, 99_960_000, 14.6e9].map(formatSize)).toEqual([
     '999 B',
-    '1.0 MB',
+    '1 MB',
     '100 MB',
     '14.6 GB',
   ])

@@ -4,6 +4,7 @@ import { isOnline, type LogDir, queryLogDirs, replicaUsage } from '@trimaran/adm
 import type { ClusterClient } from '@trimaran/client'
 import { toPartitionName } from '@trimaran/client/partition-name'
 import { CliError, exitCodes } from '@trimaran/common/tool'
+import { formatBytes } from '@trimaran/common/format'
 import {
   colouredCell,
   printJson,
@@ -14,7 +15,6 @@ import {
 } from '@trimaran/terminal/output'
 import { withClient } from '@trimaran/terminal/with-client'
 import type { ClientCommandOptions } from '../program/options.ts'
-import { sizeText } from './topic-sizes.ts'
 
 interface LogDirsOptions extends ClientCommandOptions {
   readonly node?: number
@@ -65,15 +65,15 @@ function printTables(rows: ReturnType<typeof toRow>[], moves: readonly ReplicaLo
         path,
         ...(state === 'offline'
           ? [colouredCell(red, state), '-', '-']
-          : [state, replicaCount, sizeText(sizeBytes)]),
-        ...[freeBytes, totalBytes].map(bytes => (bytes === null ? '-' : sizeText(bytes))),
+          : [state, replicaCount, formatBytes(sizeBytes)]),
+        ...[freeBytes, totalBytes].map(bytes => (bytes === null ? '-' : formatBytes(bytes))),
       ]),
     ),
   )
   const replicas = rows.flatMap(row =>
     (row.replicas ?? [])
       .filter(({ isFuture }) => !isFuture)
-      .map(each => [row.nodeId, row.path, toPartitionName(each), sizeText(each.sizeBytes)]),
+      .map(each => [row.nodeId, row.path, toPartitionName(each), formatBytes(each.sizeBytes)]),
   )
   if (replicas.length > 0)
     printLine(`\n${table(['NODE', 'DIRECTORY', 'PARTITION', 'SIZE'], replicas)}`)
@@ -88,7 +88,7 @@ export const logDirMovesTable = (moves: readonly ReplicaLocation[]): string =>
       each.nodeId,
       each.from,
       each.to,
-      `${sizeText(each.copiedBytes)} of ${sizeText(each.sizeBytes)}`,
+      `${formatBytes(each.copiedBytes)} of ${formatBytes(each.sizeBytes)}`,
     ]),
   )
 

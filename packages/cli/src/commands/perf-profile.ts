@@ -13,7 +13,7 @@ import {
 import { readState, type LocalNode } from '@trimaran/local-cluster/processes/state'
 import { CliError, UsageError } from '@trimaran/common/tool'
 import { removePathSync } from '@trimaran/runtime/platform/busy-files'
-import { readText } from '@trimaran/security/http-client'
+import { readBody } from '@trimaran/security/read-body'
 
 /** The time allowed after a profile has ended, for a busy node to serialize and send it. */
 const transferTimeoutMs = 120_000
@@ -105,7 +105,7 @@ async function profileNode(
   try {
     await nodeHttpClient(seconds * 1000 + transferTimeoutMs).stream(request, async response => {
       if (response.statusCode !== 200)
-        throw new Error((await readText(response, nodeResponseBytesMax)).trim())
+        throw new Error(String(await readBody(response, nodeResponseBytesMax)).trim())
       await pipeline(response, createWriteStream(file)).catch((error: unknown) => {
         removePathSync(file, { force: true })
         throw error

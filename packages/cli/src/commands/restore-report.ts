@@ -36,7 +36,7 @@ function rowsOf({ name, coverage, partitions }: RestoredTopic): (string | number
       each.isExcluded ? 'excluded' : coverage,
       each.startOffset,
       each.endOffset,
-      formatBytes(each.sizeBytes, 'table'),
+      formatBytes(each.sizeBytes),
       formatTime(each.uploadTimeMs),
     ])
 }

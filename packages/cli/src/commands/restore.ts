@@ -215,10 +215,7 @@ async function waitForBrokers(client: ClusterClient): Promise<void> {
       printWarning(`Broker ${nodeId} is retrying: ${problem}`)
     }
     const sum = (field: 'loadedBytes' | 'totalBytes'): string =>
-      formatBytes(
-        all.reduce((bytes, each) => bytes + each[field], 0),
-        'prose',
-      )
+      formatBytes(all.reduce((bytes, each) => bytes + each[field], 0))
     line.update(
       `Loaded ${sum('loadedBytes')} of ${sum('totalBytes')} into the replicas of compacted topics`,
     )

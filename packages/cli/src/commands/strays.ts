@@ -4,6 +4,7 @@
  */
 import { formatCount, UsageError } from '@trimaran/common/tool'
 import type { Cell } from '@trimaran/common/text-table'
+import { formatBytes } from '@trimaran/common/format'
 import { isExpirable, containsLostRecords, type StrayMetadata } from '@trimaran/log/formats'
 import { offsetsText, strayReasonTexts } from '@trimaran/server/stray-lines'
 import { requireConfirmation } from '@trimaran/terminal/confirm'
@@ -24,7 +25,6 @@ import {
   hasUnknownOrigin,
   waitForStrayStatusUpdate,
 } from '../strays/stray-directories.ts'
-import { sizeText } from './topic-sizes.ts'
 
 export interface ConfirmOptions {
   readonly dryRun?: boolean
@@ -100,7 +100,7 @@ export function straysTable(directories: readonly StrayDirectory[]): string {
       metadata.topic,
       metadata.partition,
       metadata.endOffset === metadata.firstOffset ? '-' : (offsetsText(metadata) ?? '-'),
-      sizeText(metadata.sizeBytes ?? 0),
+      formatBytes(metadata.sizeBytes ?? 0),
       formatTimeAgo(metadata.setAsideAtMs ?? -1, nowMs),
       formatStrayState(metadata),
       isAfterHandover

@@ -74,9 +74,9 @@ function* describeTarget(target: Plan['targets'][number]): Generator<string> {
   if (target.deletions.length > 0) yield 'To be deleted:'
   for (const { topic, partitions, recordBytes, backupBytes } of target.deletions) {
     if (recordBytes > 0)
-      yield `  ${topic}: ${formatBytes(recordBytes, 'prose')} of records that this cluster does not contain (partitions: ${partitions.join(', ')})`
+      yield `  ${topic}: ${formatBytes(recordBytes)} of records that this cluster does not contain (partitions: ${partitions.join(', ')})`
     if (backupBytes > 0)
-      yield `  ${topic}: ${formatBytes(backupBytes, 'prose')} of backups, once this cluster has its own`
+      yield `  ${topic}: ${formatBytes(backupBytes)} of backups, once this cluster has its own`
   }
   for (const id of target.forkIds)
     yield `Tier ${id} also reads it. Nothing is deleted until you delete that prefix.`

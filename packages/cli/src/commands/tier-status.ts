@@ -9,12 +9,12 @@ import { buildTierReport, type TierReport } from '@trimaran/admin/tier-report'
 import { must } from '@trimaran/common'
 import { printable } from '@trimaran/common/printable'
 import { CliError, exitCodes } from '@trimaran/common/tool'
+import { formatBytes } from '@trimaran/common/format'
 import { tierErrorText, tierFailureText } from '@trimaran/diagnostics/findings/tier'
 import { formatDuration } from '@trimaran/diagnostics/format'
 import { dim, printJson, printLine, printWarning, red, table } from '@trimaran/terminal/output'
 import { withClient } from '@trimaran/terminal/with-client'
 import type { ClientCommandOptions } from '../program/options.ts'
-import { sizeText } from './topic-sizes.ts'
 import { fetchTopicMetadata } from './topics.ts'
 
 const enableHint = (topic: string): string =>
@@ -107,7 +107,9 @@ type Sizes = Record<'localBytes' | 'remoteBytes' | 'pendingBytes' | 'pendingAgeM
 const sizeHeaders = ['LOCAL', 'REMOTE', 'PENDING', 'LAG']
 
 const sizeCells = ({ localBytes, remoteBytes, pendingBytes, pendingAgeMs }: Sizes): string[] => [
-  ...[localBytes, remoteBytes, pendingBytes].map(bytes => (bytes === null ? '-' : sizeText(bytes))),
+  ...[localBytes, remoteBytes, pendingBytes].map(bytes =>
+    bytes === null ? '-' : formatBytes(bytes),
+  ),
   pendingAgeMs === null ? '-' : formatDuration(pendingAgeMs),
 ]
 

@@ -29,8 +29,6 @@ interface DiskSize {
   readonly totalBytes: number | null
 }
 
-export const sizeText = (bytes: number): string => formatBytes(bytes, 'table')
-
 /** Prints the disk usage of each topic, largest first, and the free space of each node. */
 export async function printSizes(
   client: ClusterClient,
@@ -99,9 +97,11 @@ function printSizeTables(topics: readonly TopicSize[], disks: readonly DiskSize[
       topics.map(each => [
         each.topic,
         each.partitions,
-        sizeText(each.sizeBytes),
-        sizeText(each.largestPartitionBytes),
-        ...(hasRemote ? [each.remoteBytes === undefined ? '-' : sizeText(each.remoteBytes)] : []),
+        formatBytes(each.sizeBytes),
+        formatBytes(each.largestPartitionBytes),
+        ...(hasRemote
+          ? [each.remoteBytes === undefined ? '-' : formatBytes(each.remoteBytes)]
+          : []),
       ]),
     ),
   )
@@ -111,9 +111,9 @@ function printSizeTables(topics: readonly TopicSize[], disks: readonly DiskSize[
       ['NODE', 'TOPICS', 'FREE', 'CAPACITY'],
       disks.map(({ node, topicBytes, freeBytes, totalBytes }) => [
         node,
-        sizeText(topicBytes),
-        freeBytes === null ? '-' : sizeText(freeBytes),
-        totalBytes === null ? '-' : sizeText(totalBytes),
+        formatBytes(topicBytes),
+        freeBytes === null ? '-' : formatBytes(freeBytes),
+        totalBytes === null ? '-' : formatBytes(totalBytes),
       ]),
     ),
   )

@@ -4,6 +4,7 @@ import { UsageError } from '@trimaran/common/tool'
 import { decodeSchemaFile, schemaTypeOfFile } from '@trimaran/registry/record-schemas'
 import type { RegistryClient, SchemaContent, SchemaReference } from '@trimaran/registry/rest-client'
 import { schemaTypes, type SchemaType } from '@trimaran/schema/format'
+import { readBody } from '@trimaran/security/read-body'
 import { latestVersion, parseVersion } from './schema-names.ts'
 
 export interface SchemaFileOptions {
@@ -67,16 +68,9 @@ function schemaTypeOf(file: string, option: string | undefined): SchemaType {
 }
 
 async function readSchemaText(file: string): Promise<string> {
-  const chunks: Buffer[] = []
-  let size = 0
   try {
     const input: AsyncIterable<Buffer> = file === '-' ? process.stdin : createReadStream(file)
-    for await (const chunk of input) {
-      size += chunk.length
-      if (size > fileBytesMax) throw new Error(`it is larger than ${fileBytesMax / 1_000_000} MB.`)
-      chunks.push(chunk)
-    }
-    return decodeSchemaFile(Buffer.concat(chunks))
+    return decodeSchemaFile(await readBody(input, fileBytesMax))
   } catch (error) {
     throw new UsageError(`${labelOf(file)} cannot be read: ${(error as Error).message}`)
   }

@@ -1,33 +1,15 @@
 /** Formats sizes and lists. The web console bundles this module, so it must not import Node. */
 
-interface SizeStyle {
-  readonly units: readonly string[]
-  /** Whether a whole number keeps its decimal: `1.0 GB` instead of `1 GB`. */
-  readonly keepsTrailingZero: boolean
-  /** Whether the unit is chosen after rounding: `1.0 MB` instead of `1000 kB`. */
-  readonly roundsFirst: boolean
-}
+const sizeUnits = ['B', 'kB', 'MB', 'GB', 'TB', 'PB']
 
-/**
- * Size formats for messages (`prose`), CLI tables (`table`) and the web console (`web`). They
- * cannot be unified, because each has been released, and scripts parse the CLI tables.
- */
-const sizeStyles = {
-  prose: { units: ['B', 'kB', 'MB', 'GB', 'TB'], keepsTrailingZero: false, roundsFirst: false },
-  table: { units: ['B', 'KB', 'MB', 'GB', 'TB'], keepsTrailingZero: true, roundsFirst: false },
-  web: { units: ['B', 'kB', 'MB', 'GB', 'TB', 'PB'], keepsTrailingZero: true, roundsFirst: true },
-} satisfies Record<string, SizeStyle>
-
-/** Formats a size in decimal units, with one decimal below 100: `14.6 GB`, `830 MB`. */
-export function formatBytes(bytes: number, style: keyof typeof sizeStyles): string {
-  const { units, keepsTrailingZero, roundsFirst } = sizeStyles[style]
-  const [nextUnitFrom, noDecimalFrom] = roundsFirst ? [999.5, 99.95] : [1000, 100]
+/** Formats a size in decimal units, with up to one decimal below 100: `14.6 GB`, `830 MB`. */
+export function formatBytes(bytes: number): string {
   let power = 0
-  while (power < units.length - 1 && Math.abs(bytes) / 1000 ** power >= nextUnitFrom) power++
-  if (power === 0) return `${Math.round(bytes)} ${units[0]}`
+  // The unit is chosen after rounding, so that the result is `1 MB` instead of `1000 kB`.
+  while (power < sizeUnits.length - 1 && Math.abs(bytes) / 1000 ** power >= 999.5) power++
   const value = bytes / 1000 ** power
-  const digits = value.toFixed(Math.abs(value) < noDecimalFrom ? 1 : 0)
-  return `${keepsTrailingZero ? digits : Number(digits)} ${units[power]}`
+  const decimals = power > 0 && Math.abs(value) < 100 ? 1 : 0
+  return `${Number(value.toFixed(decimals))} ${sizeUnits[power]}`
 }
 
 /** Returns `a, b and c`, or `a, b, c` if the conjunction is null. */

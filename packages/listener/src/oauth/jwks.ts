@@ -1,13 +1,11 @@
 import { createReadStream } from 'node:fs'
 import type { ConnectionOptions } from 'node:tls'
 import { backoffMs, type Clock, type LogEvent, configLimits } from '@trimaran/common'
-import { HttpClient, readText } from '@trimaran/security/http-client'
-import {
-  describeHttpError,
-  proxyErrorPage,
-  ResponseTooLargeError,
-} from '@trimaran/security/http-errors'
+import { decodeTextFile } from '@trimaran/common/text-file'
+import { HttpClient } from '@trimaran/security/http-client'
+import { describeHttpError, proxyErrorPage } from '@trimaran/security/http-errors'
 import { withJvmTrustStore } from '@trimaran/security/jvm-trust-store'
+import { BodyTooLargeError, readBody } from '@trimaran/security/read-body'
 import { configError, createSettingsLookup } from '@trimaran/security/settings'
 import type { JwksConfig } from '@trimaran/config/sasl-oauth'
 import { type KeySet, parseKeySet } from './key-set.ts'
@@ -181,7 +179,7 @@ export class Jwks {
     })
     return client.stream({ url, signal: this.#closed.signal }, (response, proxy) => {
       const { statusCode = 0 } = response
-      if (statusCode === 200) return readText(response, documentBytesMax)
+      if (statusCode === 200) return readBody(response, documentBytesMax).then(String)
       if (proxy !== null && statusCode >= 400) throw proxyErrorPage(proxy, statusCode)
       const hint =
         statusCode >= 300 && statusCode < 400
@@ -192,9 +190,9 @@ export class Jwks {
   }
 }
 
-function readKeyFile(url: URL, ...signals: AbortSignal[]): Promise<string> {
+async function readKeyFile(url: URL, ...signals: AbortSignal[]): Promise<string> {
   const signal = AbortSignal.any([...signals, AbortSignal.timeout(readTimeoutMs)])
-  return readText(createReadStream(url, { signal }), documentBytesMax)
+  return decodeTextFile(await readBody(createReadStream(url, { signal }), documentBytesMax))
 }
 
 const describeProblem = ({ key }: JwksConfig, reason: string): string =>
@@ -205,7 +203,7 @@ const describeUnusableKeys = ({ key }: JwksConfig, { problem }: KeySet): string 
 
 /** Hides the message of JSON.parse, which quotes the input. The URL may point to any file. */
 function describeError(error: unknown): string {
-  if (error instanceof ResponseTooLargeError) return 'the key set is larger than 1 MiB'
+  if (error instanceof BodyTooLargeError) return 'the key set is larger than 1 MiB'
   return error instanceof SyntaxError ? 'the key set is not JSON' : describeHttpError(error)
 }
 

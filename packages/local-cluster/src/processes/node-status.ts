@@ -4,7 +4,8 @@
  */
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { HttpClient, readText } from '@trimaran/security/http-client'
+import { HttpClient } from '@trimaran/security/http-client'
+import { readBody } from '@trimaran/security/read-body'
 import type { NodeStatus } from '@trimaran/server'
 import type { StatusPath } from './managed-cluster.ts'
 import { type LocalNode, nodeDirectory } from './state.ts'
@@ -74,16 +75,10 @@ export function fetchText(
 ): Promise<string | null> {
   const controller = new AbortController()
   const timer = setTimeout(() => controller.abort(), idleTimeoutMs)
-  async function* refreshingTimer(chunks: AsyncIterable<Buffer>): AsyncIterable<Buffer> {
-    for await (const chunk of chunks) {
-      timer.refresh()
-      yield chunk
-    }
-  }
   return nodeHttpClient(transferTimeoutMs)
     .stream({ ...nodeRequest(node, path), signal: controller.signal }, async response => {
-      const text = await readText(refreshingTimer(response), nodeResponseBytesMax)
-      return response.statusCode === 200 ? text : null
+      const body = await readBody(response, nodeResponseBytesMax, () => timer.refresh())
+      return response.statusCode === 200 ? String(body) : null
     })
     .catch(() => null)
     .finally(() => clearTimeout(timer))

@@ -74,8 +74,8 @@ export function progressReporter({ clock, onEvent }: MirrorContext, copier: Copi
     samples = [...samples, last].filter(each => each.count === last.count).slice(-samplesMax)
     const [first = last] = samples
     const bytesPerSecond = ((last.bytes - first.bytes) * 1000) / (atMs - first.atMs)
-    const rate = first === last ? '' : ` at ${formatBytes(bytesPerSecond, 'prose')}/s`
-    let message = `Copied ${formatBytes(last.bytes, 'prose')}${rate}. `
+    const rate = first === last ? '' : ` at ${formatBytes(bytesPerSecond)}/s`
+    let message = `Copied ${formatBytes(last.bytes)}${rate}. `
     // The other partitions say nothing about when a stopped or unavailable one will catch up.
     const isHealthy = failing.length === 0 && active.length === copier.partitions.length
     // The time spent waiting for a transaction says nothing about the rate afterwards.

@@ -12,8 +12,6 @@ import { unionToJson } from './avro-unions.ts'
 /** Each value of a union is compared with all branches. This many take a few seconds. */
 const stepsMax = 20_000_000
 
-const sizeText = (bytes: number): string => formatBytes(bytes, 'prose')
-
 /** @throws SchemaError if the bytes are not exactly one value of the type */
 export function decodeAvro(
   type: AvroType,
@@ -41,7 +39,8 @@ class AvroReader {
 
   end(): string {
     const remaining = this.#bytes.length - this.#position
-    if (remaining > 0) throw new SchemaError(`${sizeText(remaining)} remain after its last field`)
+    if (remaining > 0)
+      throw new SchemaError(`${formatBytes(remaining)} remain after its last field`)
     return this.#json
   }
 
@@ -52,7 +51,7 @@ class AvroReader {
   #write(text: string): void {
     this.#json += text
     if (this.#outerLength + this.#json.length > outputBytesMax)
-      throw new SchemaError(`it decodes to more than ${sizeText(outputBytesMax)} of JSON`)
+      throw new SchemaError(`it decodes to more than ${formatBytes(outputBytesMax)} of JSON`)
   }
 
   remainingBytes(type: AvroType & Annotated): void {

@@ -286,7 +286,7 @@ class AvroWriter {
     const offset = this.#length
     this.#length += size
     if (this.#length > outputBytesMax)
-      throw new SchemaError(`it encodes to more than ${formatBytes(outputBytesMax, 'prose')}`)
+      throw new SchemaError(`it encodes to more than ${formatBytes(outputBytesMax)}`)
     if (this.#length > this.#bytes.length)
       this.#bytes = Buffer.concat([this.#bytes], 2 * this.#length)
     return offset

@@ -11,8 +11,8 @@ import {
   ProxyError,
   proxyErrorPage,
   type ProxyRoute,
-  ResponseTooLargeError,
 } from './http-errors.ts'
+import { readBody } from '../read-body.ts'
 import type { Scheme } from './proxy-rules.ts'
 
 export interface HttpClientOptions {
@@ -72,7 +72,7 @@ export class HttpClient {
     return this.stream(request, async (response, proxy) => ({
       proxy,
       status: response.statusCode ?? 0,
-      text: await readText(response, responseBytesMax),
+      text: String(await readBody(response, responseBytesMax)),
     }))
   }
 
@@ -144,16 +144,4 @@ async function createAgent(scheme: Scheme, options: HttpClientOptions): Promise<
     return new (moduleFor(scheme).Agent)(agentOptions)
   const { ProxyAgent } = await import('./proxy-agent.ts')
   return new ProxyAgent(scheme, agentOptions, timeoutMs)
-}
-
-/** Reads a response body or a file as UTF-8. */
-export async function readText(chunks: AsyncIterable<Buffer>, bytesMax: number): Promise<string> {
-  const received: Buffer[] = []
-  let sizeBytes = 0
-  for await (const chunk of chunks) {
-    sizeBytes += chunk.length
-    if (sizeBytes > bytesMax) throw new ResponseTooLargeError(bytesMax)
-    received.push(chunk)
-  }
-  return Buffer.concat(received).toString()
 }

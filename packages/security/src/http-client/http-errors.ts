@@ -20,16 +20,6 @@ export class HttpTimeoutError extends Error {
   }
 }
 
-export class ResponseTooLargeError extends Error {
-  override readonly name = 'ResponseTooLargeError'
-
-  constructor(bytesMax: number) {
-    const mebibytes = bytesMax / 2 ** 20
-    const limit = Number.isInteger(mebibytes) ? `${mebibytes} MiB` : `${bytesMax / 1e6} MB`
-    super(`the response is larger than ${limit}`)
-  }
-}
-
 /** The texts for messages about the proxy of one request. They contain no credentials. */
 export interface ProxyRoute {
   /** For example, `proxy.example.com:3128 (set by HTTPS_PROXY)`. */

@@ -5,6 +5,7 @@ import { anonymousPrincipal } from '@trimaran/common'
 import { errorResponse, type RegistryResponse } from '@trimaran/registry/exchange'
 import { normalizeIpAddress } from '@trimaran/runtime/addresses'
 import { isAllowedHost, isCrossSiteRequest, isEncrypted } from '@trimaran/security/origin-checks'
+import { BodyTooLargeError, readRequestBody } from '@trimaran/security/read-body'
 import type { Authenticator } from './authenticator.ts'
 import type { HttpResponse } from './messages.ts'
 import type { RegistryContext } from './node-registry.ts'
@@ -108,54 +109,29 @@ export class HttpHandler {
   }
 
   async #forward(request: IncomingMessage, method: string, url: string): Promise<HttpResponse> {
-    if (Number(request.headers['content-length']) > bodyBytesMax) return tooLarge
     // A body is held as a buffer, as text in both threads, and parsed.
     const shareBytes = this.#context.config.memory.workerBytes.registry / 32
     const bytesMax = Math.min(inFlightBytesMax, Math.max(shareBytes, bodyBytesMax))
     let reservedBytes = 0
     try {
-      const body = await readBody(request, sizeBytes => {
+      const body = await readRequestBody(request, bodyBytesMax, sizeBytes => {
         reservedBytes += sizeBytes
         this.#inFlightBytes += sizeBytes
-        if (reservedBytes > bodyBytesMax) return tooLarge
-        return this.#inFlightBytes > bytesMax ? overloaded : null
+        if (this.#inFlightBytes > bytesMax) throw new OverloadedError()
+      }).catch((error: unknown) => {
+        if (error instanceof BodyTooLargeError) return tooLarge
+        if (error instanceof OverloadedError) return overloaded
+        if (!request.destroyed) throw error
+        return errorResponse(400, 'The request body is incomplete.')
       })
-      return typeof body === 'string' ? await this.service.execute({ method, url, body }) : body
+      if (!Buffer.isBuffer(body)) return body
+      if (!isUtf8(body)) return errorResponse(400, 'The request body is not UTF-8.')
+      return await this.service.execute({ method, url, body: String(body) })
     } finally {
       this.#inFlightBytes -= reservedBytes
     }
   }
 }
 
-/**
- * If `reserve` returns an error, the rest of the body is discarded. The connection stays open,
- * because a client that is still sending would otherwise get a reset instead of the response.
- */
-function readBody(
-  request: IncomingMessage,
-  reserve: (sizeBytes: number) => RegistryResponse | null,
-): Promise<string | RegistryResponse> {
-  const { promise, resolve } = Promise.withResolvers<string | RegistryResponse>()
-  // One buffer, because a list of one-byte chunks would take a hundred times their size.
-  let buffer = Buffer.alloc(0)
-  let length = 0
-  const finish = (result: string | RegistryResponse): void => {
-    request.off('data', onData).off('end', onEnd).off('close', onClose)
-    resolve(result)
-  }
-  const onData = (chunk: Buffer): void => {
-    const rejection = reserve(chunk.length)
-    if (rejection !== null) return finish(rejection)
-    if (length + chunk.length > buffer.length)
-      buffer = Buffer.concat([buffer], Math.min(bodyBytesMax, 2 * length + chunk.length))
-    length += chunk.copy(buffer, length)
-  }
-  const onEnd = (): void => {
-    const body = buffer.subarray(0, length)
-    finish(isUtf8(body) ? body.toString() : errorResponse(400, 'The request body is not UTF-8.'))
-  }
-  const onClose = (): void => finish(errorResponse(400, 'The request body is incomplete.'))
-  if (request.destroyed) onClose()
-  else request.on('data', onData).on('end', onEnd).on('close', onClose)
-  return promise
-}
+/** The bodies in progress have reached their memory limit. */
+class OverloadedError extends Error {}

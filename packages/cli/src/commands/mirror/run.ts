@@ -39,5 +39,5 @@ export async function run(options: Options): Promise<void> {
   for (const message of describeMissed(missed)) printLine(printable(message))
   for (const message of new Set(stopped.map(each => each.message)))
     printLine(`${red('stopped:')} ${printable(message)}`)
-  printLine(`Copied ${formatBytes(copiedBytes, 'prose')}. ${conclusions[outcome]}`)
+  printLine(`Copied ${formatBytes(copiedBytes)}. ${conclusions[outcome]}`)
 }

@@ -2,6 +2,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http'
 import type { Steps } from '@trimaran/common'
 import { MetricReader, type MetricsRegistry, type WriteText } from '@trimaran/common/metrics'
 import { partitionBeans, registryBeans } from '@trimaran/broker'
+import { BodyTooLargeError, readRequestBody } from '@trimaran/security/read-body'
 import type { ClusterNode } from '../../node.ts'
 import { executeRequest, errorResponse } from './agent.ts'
 import { type BeanSource, BeanTable } from './bean-table.ts'
@@ -44,12 +45,16 @@ export async function serveJolokia(
     }
     return
   }
-  const body = await readBody(request)
-  if (body === null) {
-    reject(413, `the request body exceeds ${bodyBytesMax} bytes`)
+  let body: Buffer
+  try {
+    body = await readRequestBody(request, bodyBytesMax)
+  } catch (error) {
+    if (error instanceof BodyTooLargeError)
+      reject(413, `the request body exceeds ${bodyBytesMax} bytes`)
+    else if (!request.destroyed) throw error
     return
   }
-  const json = parseJson(body)
+  const json = parseJson(String(body))
   if (json === undefined) reject(400, 'Invalid JSON request')
   else if (!Array.isArray(json))
     await send((write, beans) => execute(write, beans, parseJsonRequest(json, query)))
@@ -111,22 +116,6 @@ function beanSources({ broker, metrics }: ClusterNode): readonly BeanSource[] {
     ),
     { domain: 'java.lang', common: [], beans: () => javaBeans },
   ]
-}
-
-/** Resolves with null if the body is too large. The excess is discarded. */
-function readBody(request: IncomingMessage): Promise<string | null> {
-  const chunks: Buffer[] = []
-  let sizeBytes = 0
-  request.on('data', (chunk: Buffer) => {
-    sizeBytes += chunk.length
-    if (sizeBytes <= bodyBytesMax) chunks.push(chunk)
-    else chunks.length = 0
-  })
-  return new Promise(resolve => {
-    request.on('end', () =>
-      resolve(sizeBytes > bodyBytesMax ? null : Buffer.concat(chunks).toString('utf8')),
-    )
-  })
 }
 
 function parseJson(body: string): unknown {

@@ -3,6 +3,7 @@ import { hash, timingSafeEqual } from 'node:crypto'
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
 import { finished } from 'node:stream'
 import { AssertionError, ClusterError } from '@trimaran/common'
+import { BodyTooLargeError, readRequestBody } from '@trimaran/security/read-body'
 import { parseWithoutRounding } from '../../cluster/records/exact-json.ts'
 import type { CallMethod, RequestBody } from './json-methods.ts'
 import { errorStatuses, methodPrefix, openApiDocument } from './openapi.ts'
@@ -84,20 +85,10 @@ export function createControlServer(token: string, call: CallMethod): Server {
 const discardBody = (request: IncomingMessage): Promise<unknown> =>
   new Promise(resolve => void finished(request.resume(), resolve))
 
-/** The rest of an oversized body is discarded. */
 const readBody = (request: IncomingMessage): Promise<Buffer> =>
-  new Promise((resolve, reject) => {
-    const rejectSize = (): void =>
-      reject(new RequestError('TOO_LARGE', `the body exceeds ${bodyBytesMax} bytes`))
-    if (Number(request.headers['content-length']) > bodyBytesMax) return rejectSize()
-    const chunks: Buffer[] = []
-    let sizeBytes = 0
-    request.on('data', (chunk: Buffer) => {
-      sizeBytes += chunk.length
-      if (sizeBytes > bodyBytesMax) rejectSize()
-      else chunks.push(chunk)
-    })
-    request.on('end', () => resolve(Buffer.concat(chunks))).on('error', reject)
+  readRequestBody(request, bodyBytesMax).catch((error: unknown) => {
+    if (!(error instanceof BodyTooLargeError)) throw error
+    throw new RequestError('TOO_LARGE', `the body exceeds ${bodyBytesMax} bytes`)
   })
 
 function parseBody(bytes: Buffer): RequestBody {
