@@ -94,7 +94,7 @@ test('background processes do not delay a command, and a hanging one is killed w
   expect(await runShell(`sleep 60 & echo $! >> ${pids}; echo up`)).toBe('up\n')
   expect(performance.now() - startedMs).toBeLessThan(10_000)
   await expect(runShell(`sleep 61 & echo $! >> ${pids}; wait`, 200)).rejects.toThrow(
-    'timed out after 0.2 s',
+    'timed out after 200 ms',
   )
   const [left = 0, ended = 0] = readFileSync(pids, 'utf8').trim().split('\n').map(Number)
   process.kill(left)

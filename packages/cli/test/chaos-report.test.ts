@@ -30,8 +30,8 @@ test('a verdict counts what was acknowledged, and shows what was lost with the f
       duplicated    0
       reordered     0
       faults        1
-      no progress   0.00 s median, 0.00 s at most (kill node 2)
-      stalest read  0.00 s behind (reader, orders/0)
+      no progress   0 ms median, 0 ms at most (kill node 2)
+      stalest read  0 ms behind (reader, orders/0)
       history       orders.jsonl
 
     P1 unseen: 2 of producer in orders/0, acked at 1
@@ -76,7 +76,7 @@ test('unavailability is reported per fault type if there are several types', () 
     readToEnd,
   ])
   const text = verdictLines(checkHistory(history, all), 'x', all).join('\n')
-  expect(text).toMatch(/kill +1.00 s median, 1.00 s at most, 1 fault\n +unplug +4.00 s median/)
+  expect(text).toMatch(/kill +1 s median, 1 s at most, 1 fault\n +unplug +4 s median/)
 })
 
 test.each([

@@ -2,6 +2,7 @@
 import { unescape } from 'node:querystring'
 import type { ConnectionOptions } from 'node:tls'
 import { formatBytes } from '@trimaran/common/format'
+import { formatDuration } from '@trimaran/common/duration'
 import { HttpClient } from '@trimaran/security/http-client'
 import { HttpTimeoutError, ProxyError, proxyErrorPage } from '@trimaran/security/http-errors'
 import { BodyTooLargeError } from '@trimaran/security/read-body'
@@ -136,7 +137,7 @@ async function send(
     throw new RegistryClientError(
       'unreachable',
       isTimeout || signal?.aborted
-        ? `the request to ${registry} timed out${isTimeout ? ` after ${timeoutMs / 1000} s` : ''}`
+        ? `the request to ${registry} timed out${isTimeout ? ` after ${formatDuration(timeoutMs)}` : ''}`
         : `${registry} is unreachable${describeCause(error, label !== undefined)}`,
     )
   }

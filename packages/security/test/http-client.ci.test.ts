@@ -80,7 +80,7 @@ describe.each(['http', 'https'])('an %s request', scheme => {
   test('fails if the body is too slow or too large, and follows no redirect', async () => {
     useProxySettings({})
     const slow = await startServer(scheme, (_, response) => response.write('a'))
-    await expect(post(slow.url, { timeoutMs: 100 })).rejects.toThrow('timed out after 0.1 s')
+    await expect(post(slow.url, { timeoutMs: 100 })).rejects.toThrow('timed out after 100 ms')
     const large = await startServer(scheme, (_, response) =>
       response.end(Buffer.alloc(2 ** 20 + 1)),
     )

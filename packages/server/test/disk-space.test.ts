@@ -43,7 +43,7 @@ test('a disk that hovers at its reserve changes state once, and logs it', async 
   for (const free of [100, 40, 24, 26, 24, 0.1, 10]) states.push(await stateAt(free))
   expect(states).toEqual(['hasRoom', 'hasRoom', 'full', 'full', 'full', 'exhausted', 'full'])
   expect(metrics.prometheusText()).toContain('kafka_log_logmanager_volumefull 1\n')
-  expect(space.warnings[0]).toContain('The disk of node 1 is full (10.0 MiB free')
+  expect(space.warnings[0]).toContain('The disk of node 1 is full (10.5 MB free')
   expect(await stateAt(29)).toBe('hasRoom')
   expect(phrases).toEqual([
     'disk nearly full',

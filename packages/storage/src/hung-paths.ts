@@ -7,6 +7,7 @@
  */
 import fs from 'node:fs'
 import module from 'node:module'
+import { formatDuration } from '@trimaran/common/duration'
 import { startWatchdog } from './blocked-calls.ts'
 import { setPathWatcher } from './watch-path.ts'
 
@@ -65,7 +66,7 @@ class HungPathReporter {
   constructor(intervalMs: number) {
     this.#message = [
       'warning: I/O on ',
-      ` has not completed for ${intervalMs / 1000} s. The disk is hung or very slow: check its ` +
+      ` has not completed for ${formatDuration(intervalMs)}. The disk is hung or very slow: check its ` +
         'volume. The command continues when the disk responds.\n',
     ]
     const [message, suffix] = this.#message

@@ -53,7 +53,7 @@ test.for([
     const { path, output, release } = startTool(body)
     await expect
       .poll(() => output.stderr, { timeout: 20_000 })
-      .toContain(`warning: I/O on ${path} has not completed for 0.3 s.`)
+      .toContain(`warning: I/O on ${path} has not completed for 300 ms.`)
     expect(await release()).toEqual([0, null])
     expect(output.stdout).toBe('data true\n')
   },

@@ -4,6 +4,7 @@ import { printableJson, printableLines, printableShellQuote } from '@trimaran/co
 import { textTable, type Cell } from '@trimaran/common/text-table'
 import type { ClientError, ClientProblem } from '@trimaran/client'
 import { CliError } from '@trimaran/common/tool'
+import { formatDuration } from '@trimaran/common/duration'
 
 const useColour = process.stdout.isTTY === true && process.env['NO_COLOR'] === undefined
 // oxlint-disable-next-line no-control-regex -- these are the sequences of `paint`
@@ -86,13 +87,7 @@ export function wrapWords(line: string, columns: number): string[] {
 }
 
 export function formatTimeAgo(timestampMs: number, nowMs: number): string {
-  if (timestampMs < 0) return '-'
-  const ms = Math.max(0, nowMs - timestampMs)
-  if (ms < 1_000) return `${ms} ms ago`
-  if (ms < 120_000) return `${Math.round(ms / 1_000)} s ago`
-  return ms < 7_200_000
-    ? `${Math.round(ms / 60_000)} min ago`
-    : `${Math.round(ms / 3_600_000)} h ago`
+  return timestampMs < 0 ? '-' : `${formatDuration(nowMs - timestampMs)} ago`
 }
 
 /** Returns an error's message, with a CLI-specific hint for known client errors. */

@@ -2,8 +2,8 @@
  * Number and time formatting shared by all screens. Times use the browser's time zone, which the
  * navigation bar shows.
  */
+import { formatDuration as durationText } from '@trimaran/common/duration'
 import { formatBytes } from '@trimaran/common/format'
-import { formatDuration as durationText } from '@trimaran/diagnostics/format'
 
 type Maybe<T> = T | null | undefined
 
@@ -41,11 +41,8 @@ export const formatPercent = (share: Maybe<number>): string =>
     ? unknownText
     : `${Math.round(share * 100)} %`
 
-/** Formats a duration: `52 ms`, `8.2 s`, `3 min 11 s`, `2 h 5 min`, `12 days`. */
-export function formatDuration(ms: Maybe<number>): string {
-  if (ms === null || ms === undefined) return unknownText
-  return ms <= 0 ? '0 s' : durationText(ms)
-}
+export const formatDuration = (ms: Maybe<number>): string =>
+  ms === null || ms === undefined ? unknownText : durationText(ms)
 
 /** Formats only the largest unit (`3 min`), for text that should not change every second. */
 export const formatCoarseDuration = (ms: number): string =>

@@ -2,6 +2,7 @@ import { spawn } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { CliError, UsageError } from '@trimaran/common/tool'
+import { formatDuration } from '@trimaran/common/duration'
 import {
   killProcessGroup,
   ownProcessGroup,
@@ -99,7 +100,7 @@ export function runShell(text: string, timeoutMs = commandTimeoutMs): Promise<st
     })
     child.once('close', code => {
       const failure = hasTimedOut
-        ? `timed out after ${timeoutMs / 1000} s`
+        ? `timed out after ${formatDuration(timeoutMs)}`
         : `exited with code ${String(code)}`
       if (code === 0) resolveOutput(stdout)
       else reject(new CliError(`"${text}" ${failure}: ${stderr.trim()}`))

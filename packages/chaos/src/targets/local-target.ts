@@ -7,6 +7,7 @@ import { spawnNode, stopNodes, waitUntilExited } from '@trimaran/local-cluster/p
 import { waitUntilReady } from '@trimaran/local-cluster/processes/startup'
 import { nodeDirectory, readPid, requireNode } from '@trimaran/local-cluster/processes/state'
 import { CliError } from '@trimaran/common/tool'
+import { formatDuration } from '@trimaran/common/duration'
 import type { ProcessCluster } from '@trimaran/local-cluster/processes/process-cluster'
 import { untilRecovered, type PendingCondition } from '@trimaran/local-cluster/processes/wait-until'
 import type { LinkNetwork } from '../network/link-network.ts'
@@ -195,7 +196,9 @@ export class LocalTarget implements Target {
 
   async #requireExit(node: number, action: Action, timeoutMs: number): Promise<void> {
     if (await waitUntilExited(this.#cluster.directory, node, timeoutMs)) return
-    throw new CliError(`Node ${node} is still running ${timeoutMs / 1000} s after ${action}.`)
+    throw new CliError(
+      `Node ${node} is still running ${formatDuration(timeoutMs)} after ${action}.`,
+    )
   }
 
   #post(node: number, path: string): Promise<void> {

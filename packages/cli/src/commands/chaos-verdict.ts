@@ -4,6 +4,7 @@
  */
 import { formatCount } from '@trimaran/common/tool'
 import { printable } from '@trimaran/common/printable'
+import { formatDuration } from '@trimaran/common/duration'
 import { median, type FaultCost } from '@trimaran/chaos/history/progress'
 import {
   losses,
@@ -23,7 +24,6 @@ type RunVerdict = Verdict & Partial<InternalErrorReport>
 
 const colours = { good: green, bad: red, warn: yellow }
 
-const secondsText = (ms: number): string => `${(ms / 1000).toFixed(ms < 10_000 ? 2 : 1)} s`
 const anomalyCount = (amount: number): string => (amount === 0 ? '0' : red(String(amount)))
 
 /** Returns the headline first, then the figures and the examples of violations. */
@@ -198,7 +198,7 @@ function progressLines({ progress }: Verdict): string[] {
       : dim(` (${worst.fault.what} node ${worst.fault.node})`)
   return [
     `  faults        ${faults}`,
-    `  no progress   ${secondsText(silenceMedianMs)} median, ${secondsText(silenceMaxMs)} at most${faultText}`,
+    `  no progress   ${formatDuration(silenceMedianMs)} median, ${formatDuration(silenceMaxMs)} at most${faultText}`,
     ...faultLines(each),
   ]
 }
@@ -211,7 +211,7 @@ function faultLines(faultResults: readonly FaultCost[]): string[] {
   return [...kinds].map(([kind, each]) => {
     const gapsMs = each.map(({ silenceMs }) => silenceMs)
     const longestMs = Math.max(...gapsMs)
-    return `    ${kind.padEnd(width)} ${secondsText(median(gapsMs))} median, ${secondsText(longestMs)} at most, ${formatCount(each.length, 'fault')}`
+    return `    ${kind.padEnd(width)} ${formatDuration(median(gapsMs))} median, ${formatDuration(longestMs)} at most, ${formatCount(each.length, 'fault')}`
   })
 }
 
@@ -220,7 +220,7 @@ function stalestReadLines({ stalest }: Verdict): string[] {
   if (stalest === null) return []
   const { lagMs, process, partition } = stalest
   return [
-    `  stalest read  ${secondsText(lagMs)} behind${dim(printable(` (${process}, ${partition})`))}`,
+    `  stalest read  ${formatDuration(lagMs)} behind${dim(printable(` (${process}, ${partition})`))}`,
   ]
 }
 

@@ -8,6 +8,7 @@ import {
 } from '@trimaran/local-cluster/processes/cluster-view'
 import type { ManagedCluster } from '@trimaran/local-cluster/processes/managed-cluster'
 import { CliError, formatCount, UsageError } from '@trimaran/common/tool'
+import { formatDuration } from '@trimaran/common/duration'
 import { formatDirFlag, requireCluster } from '../find-cluster.ts'
 import { dim, printJson, printLine } from '@trimaran/terminal/output'
 import type { ClusterCommandOptions } from '../program/options.ts'
@@ -118,7 +119,7 @@ async function waitForFailover(
     if (alive.length * 2 <= quorum.voters.length)
       return `an election needs more than ${alive.length} of ${formatCount(quorum.voters.length, 'voter')}`
     const waitedMs = performance.now() - startedMs
-    if (waitedMs > failoverTimeoutMs) return `timed out after ${failoverTimeoutMs / 1000} s`
+    if (waitedMs > failoverTimeoutMs) return `timed out after ${formatDuration(failoverTimeoutMs)}`
     if (waitedMs > progressDelayMs && !isAnnounced) {
       isAnnounced = true
       process.stderr.write(

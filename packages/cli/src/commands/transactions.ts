@@ -2,6 +2,7 @@ import type { AssignedPartition, ClusterClient } from '@trimaran/client'
 import { printable, printableShellQuote } from '@trimaran/common/printable'
 import { toPartitionName } from '@trimaran/client/partition-name'
 import { CliError, exitCodes, UsageError } from '@trimaran/common/tool'
+import { formatDuration } from '@trimaran/common/duration'
 import { withClient } from '@trimaran/terminal/with-client'
 import { isHanging, openTransactions, writeAbortMarker } from '@trimaran/admin/partition-producers'
 import {
@@ -92,7 +93,7 @@ export async function describe(id: string, options: ClientCommandOptions): Promi
   printLine(`${printable(id)}: ${found.state}`)
   printLine(`  producer     ${found.producerId}, epoch ${found.producerEpoch}`)
   printLine(`  coordinator  ${found.coordinator}`)
-  printLine(`  timeout      ${found.timeoutMs / 1000} s`)
+  printLine(`  timeout      ${formatDuration(found.timeoutMs)}`)
   if (!openTransactionStates.includes(found.state)) return
   printLine(`  started      ${formatTimeAgo(found.startedMs ?? -1, Date.now())}`)
   printLine(`  partitions   ${found.partitions.map(toPartitionName).join(', ')}`)

@@ -1,5 +1,6 @@
 /** Waits for the leaders of an unclean election (`trimaran elect`) to serve requests. */
 import { setTimeout as sleep } from 'node:timers/promises'
+import { formatDuration } from '@trimaran/common/duration'
 import {
   type ClusterClient,
   ConnectionError,
@@ -40,7 +41,7 @@ export async function waitUntilServing<T extends PartitionOutcome>(
     if (waiting.length === 0 || Date.now() >= deadlineMs) break
   }
   const unavailable = new Set(waiting)
-  const errorMessage = `A leader was elected but is not serving records after ${waitMs / 1000} s. It may still be scanning a corrupt log. Check the node's log, then run \`trimaran topics describe\`.`
+  const errorMessage = `A leader was elected but is not serving records after ${formatDuration(waitMs)}. It may still be scanning a corrupt log. Check the node's log, then run \`trimaran topics describe\`.`
   return outcomes.map(each =>
     unavailable.has(each)
       ? { ...each, errorCode: errorCodes.LEADER_NOT_AVAILABLE, errorMessage }

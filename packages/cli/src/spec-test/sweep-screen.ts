@@ -1,6 +1,7 @@
 /** The progress and results of `trimaran test`, for a terminal or a CI log. */
 import { printable } from '@trimaran/common/printable'
 import { formatCount } from '@trimaran/common/tool'
+import { formatDuration } from '@trimaran/common/duration'
 import { bold, dim, green, red, sanitize, yellow } from '@trimaran/terminal/output'
 import type { TestReport } from '@trimaran/testkit/runners/command/spec-sweep'
 import { type Output, StatusLine } from '../status-line.ts'
@@ -18,7 +19,6 @@ const colours = {
 }
 const statusIntervalMs = { terminal: 250, log: 10_000 }
 
-const formatSeconds = (durationMs: number): string => `${(durationMs / 1000).toFixed(1)} s`
 const formatOutcome = (outcome: string): string => outcome.replace('-', ' ')
 
 export class SweepScreen {
@@ -61,7 +61,7 @@ export class SweepScreen {
       return this.#print(`${heading} ${dim(`(${message.replace(/^.*?, because |\.$/g, '')})`)}`)
     const count = fault === null ? '' : `${formatCount(scenarios.length, 'scenario')}, `
     const hasRun = fault === null || scenarios.length > 0
-    this.#print(hasRun ? `${heading} ${dim(`(${count}${formatSeconds(durationMs)})`)}` : heading)
+    this.#print(hasRun ? `${heading} ${dim(`(${count}${formatDuration(durationMs)})`)}` : heading)
     // Wrapping would break the rerun command.
     if (message !== '') this.#print(`\n${message.replaceAll(/^(?=.)/gm, '    ')}\n`)
   }
@@ -70,7 +70,7 @@ export class SweepScreen {
     const counts = [...Map.groupBy(reports, ({ outcome }) => outcome)].map(
       ([outcome, all]) => `${all.length} ${formatOutcome(outcome)}`,
     )
-    const elapsed = formatSeconds(performance.now() - this.#startMs)
+    const elapsed = formatDuration(performance.now() - this.#startMs)
     this.#print(`\n${counts.join(', ')} (${elapsed})\n${bold(verdict)}`)
   }
 

@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { must } from '@trimaran/common'
 import { CliError, hungStopTimeoutMs, stopGracePeriodMs } from '@trimaran/common/tool'
+import { formatDuration } from '@trimaran/common/duration'
 import type { NodeStatus } from '@trimaran/server'
 import type {
   ManagedCluster,
@@ -108,7 +109,7 @@ export class ComposeCluster implements ManagedCluster {
       warnAtMs = Infinity
       // The log level may hide the progress, so its absence does not justify killing the node.
       process.stderr.write(
-        `Node ${id} has logged no progress for ${hungStopTimeoutMs / 1000} s. Docker kills it ${stopTimeoutSeconds} s after the stop request. If it is hung, run: docker kill ${containerId.slice(0, 12)}\n`,
+        `Node ${id} has logged no progress for ${formatDuration(hungStopTimeoutMs)}. Docker kills it ${stopTimeoutSeconds} s after the stop request. If it is hung, run: docker kill ${containerId.slice(0, 12)}\n`,
       )
     }
   }

@@ -1,5 +1,6 @@
 import { spawn, spawnSync } from 'node:child_process'
 import { CliError } from '@trimaran/common/tool'
+import { formatDuration } from '@trimaran/common/duration'
 import { ownProcessGroup } from '@trimaran/runtime/platform/subprocesses'
 
 /** Allows for delays in a busy Docker daemon. */
@@ -47,7 +48,7 @@ export function dockerOutput(
       // A child of the client may hold the pipes open.
       child.stdout.destroy()
       child.stderr.destroy()
-      reject(new DockerError(`${command} timed out after ${timeoutMs / 1000} s.`, 'timeout'))
+      reject(new DockerError(`${command} timed out after ${formatDuration(timeoutMs)}.`, 'timeout'))
     }, timeoutMs)
     child.once('error', error => {
       clearTimeout(timer)

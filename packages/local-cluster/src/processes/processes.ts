@@ -11,6 +11,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { siblingModuleUrl } from '@trimaran/common'
 import { CliError, hungStopTimeoutMs } from '@trimaran/common/tool'
+import { formatDuration } from '@trimaran/common/duration'
 import { requestStop, sendSignal } from '@trimaran/runtime/platform/process-control'
 import { nodeLockFile } from '@trimaran/runtime/platform/process-identity'
 import { openLock } from '@trimaran/runtime/platform/process-lock'
@@ -158,7 +159,7 @@ async function waitWhileStopping(directory: string, id: number): Promise<boolean
   const isHung = (): boolean => progress.idleMs >= hungStopTimeoutMs
   if (await waitForExit(directory, id, isHung).finally(() => progress.close())) return true
   process.stderr.write(
-    `Killing node ${id}, because its shutdown made no progress for ${hungStopTimeoutMs / 1000} s. Its next start recovers the logs. See ${logFile(directory, id)}.\n`,
+    `Killing node ${id}, because its shutdown made no progress for ${formatDuration(hungStopTimeoutMs)}. Its next start recovers the logs. See ${logFile(directory, id)}.\n`,
   )
   return false
 }
@@ -198,7 +199,7 @@ export async function killNode(directory: string, id: number): Promise<void> {
   sendSignal(pid, 'SIGKILL')
   if (await waitUntilExited(directory, id, killTimeoutMs)) return
   throw new CliError(
-    `Node ${id} (process ${pid}) is still running ${killTimeoutMs / 1000} s after it was killed. Check the disk of ${nodeDirectory(directory, id)}, and try again.`,
+    `Node ${id} (process ${pid}) is still running ${formatDuration(killTimeoutMs)} after it was killed. Check the disk of ${nodeDirectory(directory, id)}, and try again.`,
   )
 }
 

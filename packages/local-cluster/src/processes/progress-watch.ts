@@ -1,4 +1,5 @@
 import { progressTimeoutMs } from '@trimaran/common/tool'
+import { formatDuration } from '@trimaran/common/duration'
 import { type NodeProgress, readProgress } from './progress-file.ts'
 import { logFile, nodeDirectory } from './state.ts'
 
@@ -35,7 +36,7 @@ export class ProgressWatch {
       this.#idlePolls = 0
       process.stderr.write(
         progress.phase === 'stuck'
-          ? `Node ${id} aborted its shutdown after ${progressTimeoutMs / 1000} s without progress in ${progress.text}. Its next start recovers the logs. See ${logFile(this.#directory, id)}.\n`
+          ? `Node ${id} aborted its shutdown after ${formatDuration(progressTimeoutMs)} without progress in ${progress.text}. Its next start recovers the logs. See ${logFile(this.#directory, id)}.\n`
           : `Node ${id} is ${progress.phase}: ${progress.text}\n`,
       )
     }

@@ -4,6 +4,7 @@ import { randomUuid } from '@trimaran/common'
 import { logDirCountMax } from '@trimaran/config/log-dirs'
 import type { NodeStatus } from '@trimaran/server'
 import { CliError, progressTimeoutMs, UsageError } from '@trimaran/common/tool'
+import { formatDuration } from '@trimaran/common/duration'
 import { endpointOf, fetchStatus } from './node-status.ts'
 import { writeNodeConfig } from './node-config.ts'
 import { lastLogLines } from './node-log.ts'
@@ -146,7 +147,7 @@ async function pollUntilReady(
       for (const { id, hasExited } of exits) if (await hasExited()) return id
       if (progress.idleMs >= progressTimeoutMs) {
         throw new CliError(
-          `The cluster did not become ready: node ${node.id} is running, but made no progress for ${progressTimeoutMs / 1000} s; see ${logFile(directory, node.id)}.`,
+          `The cluster did not become ready: node ${node.id} is running, but made no progress for ${formatDuration(progressTimeoutMs)}; see ${logFile(directory, node.id)}.`,
         )
       }
       const intervalMs = (performance.now() - startMs) / 50

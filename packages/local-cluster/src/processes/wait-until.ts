@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { CliError } from '@trimaran/common/tool'
+import { formatDuration } from '@trimaran/common/duration'
 
 type NotYet = false | null | undefined
 
@@ -20,7 +21,9 @@ export async function until<T>(
     if (result !== false && result !== null && result !== undefined) return result
     if (await hasProgressed?.()) deadlineMs = performance.now() + timeoutMs
     if (performance.now() > deadlineMs)
-      throw new CliError(`Timed out after ${timeoutMs / 1000} s waiting until ${description}.`)
+      throw new CliError(
+        `Timed out after ${formatDuration(timeoutMs)} waiting until ${description}.`,
+      )
     await sleep(intervalMs)
   }
 }

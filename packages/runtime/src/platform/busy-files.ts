@@ -4,6 +4,7 @@
  * retries apply on every platform, because WSL, Docker Desktop and SMB mounts have the same rules.
  */
 import * as fs from 'node:fs'
+import { formatDuration } from '@trimaran/common/duration'
 import { realTimers } from '../real-timers.ts'
 import { errorCodeOf, isWindows, sleepSync } from './system.ts'
 
@@ -25,7 +26,7 @@ function retryDelayMs(error: unknown, waitedMs: number): number {
   if (waitedMs < busyTimeoutMs) return Math.min(waitedMs + 5, retryDelayMaxMs)
   if (error instanceof Error)
     error.message +=
-      ` (retried for ${busyTimeoutMs / 1000} s; check the permissions, close any program that ` +
+      ` (retried for ${formatDuration(busyTimeoutMs)}; check the permissions, close any program that ` +
       'has the file open, and exclude the directory from virus scans)'
   throw error
 }

@@ -1,4 +1,5 @@
 /** The errors of outgoing HTTP requests. Their messages never contain a URL or credentials. */
+import { formatDuration } from '@trimaran/common/duration'
 
 /** A request could not be sent through a proxy. */
 export class ProxyError extends Error {
@@ -16,7 +17,7 @@ export class HttpTimeoutError extends Error {
   override readonly name = 'HttpTimeoutError'
 
   constructor(timeoutMs: number) {
-    super(`the request timed out after ${timeoutMs / 1000} s`)
+    super(`the request timed out after ${formatDuration(timeoutMs)}`)
   }
 }
 

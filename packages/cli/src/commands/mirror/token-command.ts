@@ -3,6 +3,7 @@
  * file, saved context, environment variable or dynamic config can start a program.
  */
 import { spawn } from 'node:child_process'
+import { formatDuration } from '@trimaran/common/duration'
 import { authenticationError } from '@trimaran/client/errors'
 import { isBearerToken } from '@trimaran/client/sasl/oauth-bearer'
 import { killProcessGroup, ownProcessGroup } from '@trimaran/runtime/platform/subprocesses'
@@ -41,7 +42,7 @@ export function runTokenCommand(command: string, timeoutMs = defaultTimeoutMs): 
       child.stdout.destroy()
       fail(problem)
     }
-    const timer = setTimeout(() => kill(`timed out after ${timeoutMs / 1000} s`), timeoutMs)
+    const timer = setTimeout(() => kill(`timed out after ${formatDuration(timeoutMs)}`), timeoutMs)
     let output = Buffer.alloc(0)
     child.stdout.on('data', (chunk: Buffer) => {
       output = Buffer.concat([output, chunk])

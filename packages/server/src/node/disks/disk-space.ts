@@ -9,6 +9,7 @@ import type {
   VolumeSize,
 } from '@trimaran/common'
 import { bean, type MetricsScope } from '@trimaran/common/metrics'
+import { formatBytes } from '@trimaran/common/format'
 import { diskRemedy } from '@trimaran/journal/log-lines'
 import type { DiskReport } from '@trimaran/metadata'
 import { DiskEvents } from '../../journal/disk-events.ts'
@@ -130,7 +131,7 @@ export class DiskSpace implements DiskCapacity {
     const left =
       this.#size === null
         ? ''
-        : ` (${inMebibytes(this.#usableBytes)} free, ${inMebibytes(this.#reserveBytes)} reserved)`
+        : ` (${formatSpace(this.#usableBytes)} free, ${formatSpace(this.#reserveBytes)} reserved)`
     return `The disk of node ${this.#options.nodeId} is full${left}.`
   }
 
@@ -314,5 +315,4 @@ export class DiskSpace implements DiskCapacity {
   }
 }
 
-const inMebibytes = (sizeBytes: number): string =>
-  `${(Math.max(0, sizeBytes) / mebibyte).toFixed(1)} MiB`
+const formatSpace = (sizeBytes: number): string => formatBytes(Math.max(0, sizeBytes))

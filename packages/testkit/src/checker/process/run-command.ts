@@ -1,4 +1,5 @@
 /** Runs a command once, such as one that supplies input or lists effects. */
+import { formatDuration } from '@trimaran/common/duration'
 import { realClock } from '../../support/real-clock.ts'
 import { CommandError } from './command-error.ts'
 import { describeCommand, describeExit, missingCommandError } from './descriptions.ts'
@@ -52,7 +53,7 @@ export async function runCommand(
   if (stdoutBytes > stdoutBytesMax)
     throw new CommandError('output-limit', message(`printed more than ${stdoutBytesMax} bytes`))
   if (hasTimedOut)
-    throw new CommandError('timeout', message(`timed out after ${timeoutMs / 1000} s`))
+    throw new CommandError('timeout', message(`timed out after ${formatDuration(timeoutMs)}`))
   if (exit.code === 0) return stdout
   throw (
     missingCommandError(invocation, exit, output) ??

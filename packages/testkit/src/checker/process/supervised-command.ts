@@ -1,5 +1,6 @@
 /** Keeps an application's process running, as systemd or Kubernetes would. */
 import { sleepFor, waitAtMost } from '@trimaran/common'
+import { formatDuration } from '@trimaran/common/duration'
 import { isWindows } from '@trimaran/runtime/platform/system'
 import { realClock } from '../../support/real-clock.ts'
 import { CommandError } from './command-error.ts'
@@ -102,7 +103,7 @@ export class SupervisedCommand {
       instance.process.terminate()
       const exit = await waitAtMost(realClock, stopTimeoutMs, instance.process.ended)
       if (exit !== undefined) return { wasKilled: exit.signal === 'SIGKILL' }
-      this.#output.note(`still running after ${stopTimeoutMs / 1000} s (stopTimeoutMs)`)
+      this.#output.note(`still running after ${formatDuration(stopTimeoutMs)} (stopTimeoutMs)`)
     }
     await this.#kill(instance)
     return { wasKilled: true }
@@ -202,7 +203,7 @@ export class SupervisedCommand {
       } else if (realClock.monotonicMs() - sinceMs > startTimeoutMs) {
         const error = this.#startupError(
           instance.unreadyReason,
-          ` in ${startTimeoutMs / 1000} s (startTimeoutMs)`,
+          ` in ${formatDuration(startTimeoutMs)} (startTimeoutMs)`,
         )
         if (error !== null) throw error
       }
