@@ -14,7 +14,11 @@ const allActions = [cli, script].flatMap(tool =>
   ['execute', 'verify', 'cancel'].map(action => `${tool} --${action}`),
 )
 const warning = (text: string) => ({ code: 0, stderr: expect.stringContaining(text) })
-const failure = (code: number, text: string) => ({ ...warning(text), code })
+/** Like Kafka's script, `kafka-reassign-partitions.sh` prints these errors to standard output. */
+const failure = (line: string, cliCode: number, text: string) =>
+  line.startsWith(cli)
+    ? { code: cliCode, stderr: expect.stringContaining(text) }
+    : { code: 1, stdout: expect.stringContaining(text) }
 
 function writePlan(replicas: number[], logDirs: unknown) {
   const partitions = [{ topic: 'orders', partition: 0, replicas, log_dirs: logDirs }]
@@ -37,8 +41,7 @@ test.each([
 ])('log_dirs of %j is rejected', async (value, text) => {
   const { run } = await setUp({ nodes: 1 })
   writePlan([1], value)
-  for (const line of allActions)
-    expect(await run(line)).toMatchObject(failure(line.startsWith(cli) ? 2 : 1, text))
+  for (const line of allActions) expect(await run(line)).toMatchObject(failure(line, 2, text))
 })
 
 test('a plan and --log-dirs reject an unknown directory', async () => {
@@ -46,7 +49,7 @@ test('a plan and --log-dirs reject an unknown directory', async () => {
   expect((await run('reassign orders --partition 0 --replicas 1 --log-dirs /other')).code).toBe(1)
   writePlan([1], ['/other'])
   for (const tool of [cli, script])
-    expect(await run(`${tool} --execute`)).toMatchObject(failure(1, 'not a log directory'))
+    expect(await run(`${tool} --execute`)).toMatchObject(failure(tool, 1, 'not a log directory'))
 })
 
 test('a plan with log_dirs fails if DescribeLogDirs is denied, but can be cancelled', async () => {
@@ -81,7 +84,7 @@ test.each([1, 2])('a broker is down, with %i directories per broker', async logD
     await run(`${cli} --no-wait --throttle 1000`)
     await expect.poll(config).toContain('throttled.rate')
     writePlan([1, 3], ['any', '/other'])
-    expect(await run(`${cli} --no-wait`)).toMatchObject(failure(1, 'not available'))
+    expect(await run(`${cli} --no-wait`)).toMatchObject(failure(cli, 1, 'not available'))
     expect((await run(`${script} --verify`)).code).toBe(1)
     expect((await run(`${tool} --cancel`)).code).toBe(0)
     await expect.poll(config).not.toContain('throttled.rate')

@@ -103,9 +103,7 @@ export function parseOptions(args: string[]) {
       `Invalid --release value "${flags.release}": expected a Trimaran checkout or a commit. ` +
         'In a shallow clone, run git fetch --unshallow.',
     )
-  const names = (only ?? again)
-    ?.flatMap(list => list.split(','))
-    .flatMap(name => resolveName(name))
+  const names = (only ?? again)?.flatMap(list => list.split(',')).flatMap(name => resolveName(name))
   const isSavedByDefault = again !== undefined || (only === undefined && !smoke)
   return {
     workloads: workloads.filter(({ name, isOptional }) => names?.includes(name) ?? !isOptional),

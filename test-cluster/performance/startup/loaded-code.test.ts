@@ -23,6 +23,7 @@ const unusedFeatures = {
   TLS: /listener\/src\/tls\/tls-listeners|security\/src\/(tls-options|test-certificates)/,
   SASL: /protocol\/src\/sasl\/(session|plain|scram|oauth)/,
   'OAUTHBEARER settings': /config\/src\/oauth\/(bearer-config|strimzi)/,
+  YAML: /node_modules\/yaml\//,
   'delegation tokens': /controller\/src\/security\/delegation-tokens/,
   ACLs: /metadata\/src\/security\/acl-index|protocol\/src\/authorizer/,
   'inter-node authentication': /link-security\/(link-authenticator|handshake)/,

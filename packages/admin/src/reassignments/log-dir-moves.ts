@@ -6,10 +6,9 @@ import { partitionName, toPartitionName } from '@trimaran/client/partition-name'
 import { CliError } from '@trimaran/common/tool'
 import { apis, errorCodes } from '@trimaran/protocol'
 import { ResponseError } from '../client.ts'
-import { describeLogDirs, isOnline, type LogDirsByNode, queryLogDirs } from '../log-dirs.ts'
+import { isOnline, type LogDirsByNode, queryLogDirs } from '../log-dirs.ts'
 import { comparePartitions, groupByTopic } from '../partitions.ts'
 import { anyLogDir, type PartitionAssignment } from './reassign-plan.ts'
-import { listReassignments } from './reassignments.ts'
 
 interface Replica extends AssignedPartition {
   readonly nodeId: number

@@ -95,7 +95,7 @@ export async function reassign(topics: readonly string[], options: ReassignOptio
       case 'execute':
         if (hasThrottle(options) && !hasPlanArguments(topics, options))
           return changeThrottle(client, options)
-        return execute(client, await loadMoves(client, topics, options), options)
+        return execute(client, loadMoves(topics, options), options)
       case 'unthrottle':
         if (topics.length > 0)
           throw new UsageError('--unthrottle applies to all topics and takes no topic arguments.')
@@ -104,7 +104,7 @@ export async function reassign(topics: readonly string[], options: ReassignOptio
           ? printJson({ throttle: null })
           : printLine('The throttle was removed.')
       case 'verify':
-        return verify(client, await loadMoves(client, topics, options), options)
+        return verify(client, loadMoves(topics, options), options)
       case 'cancel':
         return cancel(client, topics, options)
       case 'list':
@@ -125,11 +125,10 @@ const loadPlan = (file: string): readonly PartitionAssignment[] => parsePlan(rea
 const visibleLogDirMoves = async (client: ClusterClient) =>
   (await tryLogDirQuery(client, () => fetchLogDirMoves(client), printWarning)) ?? []
 
-async function loadMoves(
-  client: ClusterClient,
+function loadMoves(
   topics: readonly string[],
   options: ReassignOptions,
-): Promise<readonly PartitionAssignment[]> {
+): readonly PartitionAssignment[] {
   const { file, partition, replicas } = options
   const [topic] = topics
   if (file !== undefined) {

@@ -43,12 +43,15 @@ function temporaryDirectory(): string {
   return directory
 }
 
-test.each(['--only typo', '--loads kcat', '--rounds 0', '--smoke --readme', '--release no-such-commit'])(
-  '%s is a usage error',
-  args => {
-    expect(() => parseOptions(args.split(' '))).toThrow(UsageError)
-  },
-)
+test.each([
+  '--only typo',
+  '--loads kcat',
+  '--rounds 0',
+  '--smoke --readme',
+  '--release no-such-commit',
+])('%s is a usage error', args => {
+  expect(() => parseOptions(args.split(' '))).toThrow(UsageError)
+})
 
 test('a default run covers every target, and repeats all but the longest round', () => {
   const names = parseOptions([]).workloads.map(({ name }) => name)
