@@ -34,6 +34,7 @@ const programs = {
  */
 const sharedWithFeatures = {
   cli: ['runtime/src/platform/quote-argument.ts'],
+  launcher: ['security/src/read-body.ts'],
   client: ['protocol/src/internal/versioned.ts', 'protocol/src/internal/consumer-protocol.ts'],
   config: ['security/src/der-reader.ts'],
   cluster: [

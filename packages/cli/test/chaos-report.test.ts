@@ -30,8 +30,8 @@ test('a verdict counts what was acknowledged, and shows what was lost with the f
       duplicated    0
       reordered     0
       faults        1
-      no progress   0 ms median, 0 ms at most (kill node 2)
-      stalest read  0 ms behind (reader, orders/0)
+      no progress   2 ms median, 2 ms at most (kill node 2)
+      stalest read  2 ms behind (reader, orders/0)
       history       orders.jsonl
 
     P1 unseen: 2 of producer in orders/0, acked at 1

@@ -242,3 +242,11 @@ test('the status shows why a node exited, and a large log file is rotated', asyn
   expect(packed).toContain('"previous":"killed"')
   expect((await cluster('bundle', join(directory, 'nowhere', 'x'))).code).toBe(1)
 }, 90_000)
+
+test('the --dir of perf takes precedence over TRIMARAN_BOOTSTRAP_SERVER', async () => {
+  await up('-n', '1')
+  const environment = { TRIMARAN_BOOTSTRAP_SERVER: `127.0.0.1:${await allocatePorts()}` }
+  await trimaran('topics', 'create', 'orders', '--dir', directory)
+  const args = ['perf', 'produce', 'orders', '--num-records', '10', '--dir', directory]
+  expect(await startTrimaran(args, { environment }).ended).toMatchObject({ code: 0 })
+})

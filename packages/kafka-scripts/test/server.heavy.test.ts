@@ -126,16 +126,22 @@ describe('scripts for nodes', () => {
     writeFileSync(join(home, 'jaas.conf'), `KafkaServer { ${module} required user_a="hunter2"; };`)
     const listeners = `SASL_PLAINTEXT://127.0.0.1:${portOf(6)},CONTROLLER://127.0.0.1:${portOf(7)}`
     // Without the JAAS file, the only listener would have no mechanism, and the node would exit.
-    const settings = `listeners=${listeners}\nlog.dirs=${join(home, 'data-6')}\nsasl.enabled.mechanisms=PLAIN\n`
+    const settings = [
+      `listeners=${listeners}`,
+      `log.dirs=${join(home, 'data-6')}`,
+      'controller.listener.names=CONTROLLER',
+      'listener.security.protocol.map=SASL_PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT',
+      'sasl.enabled.mechanisms=PLAIN',
+    ].join('\n')
     writeFileSync(join(home, 'monitored.properties'), settings)
     const agent = `-javaagent:jmx_prometheus.jar=127.0.0.1:${portOf(8)}:"my rules.yml"`
     vi.stubEnv('KAFKA_OPTS', `${agent} -Djava.security.auth.login.config=jaas.conf`)
     vi.stubEnv('KAFKA_HEAP_OPTS', '-Xmx1G')
     const started = await script('kafka-server-start.sh', '-daemon', 'monitored.properties')
+    expect(started).toMatchObject({ code: 0, stderr: '' })
     expect((await fetch(`http://127.0.0.1:${portOf(8)}/metrics`)).status).toBe(200)
     const output = readFileSync(join(home, 'logs/kafkaServer.out'), 'utf8')
     expect(output).toContain('JVM heap options without effect')
-    expect(started.code).toBe(0)
     expect(started.stderr + output).not.toContain('hunter2')
   }, 30_000)
 
