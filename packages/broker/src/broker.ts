@@ -10,6 +10,7 @@ import {
   type Offset,
   type Random,
   type EmitEvent,
+  runToCompletion,
   type Threads,
   type ResponsePart,
   type LogLevels,
@@ -423,7 +424,7 @@ export class Broker implements MetadataPublisher {
       state: this.#lifecycle.state,
       fenced: this.#lifecycle.isFenced,
       metadataOffset: this.#image.endOffset,
-      replication: this.#replicas.status(),
+      replication: runToCompletion(this.#replicas.statusInSteps()),
     }
   }
 

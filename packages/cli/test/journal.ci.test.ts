@@ -1,5 +1,6 @@
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
+import { runToCompletion } from '@trimaran/common'
 import { describeEvents } from '@trimaran/admin/events'
 import { ClusterClient, clientSecurityOf } from '@trimaran/client'
 import { errorCodes, privateApis } from '@trimaran/protocol'
@@ -22,10 +23,9 @@ function connect(cluster, security = undefined) {
 
 async function waitForEvent(cluster, nodeId, kind) {
   const find = () =>
-    cluster
-      .node(nodeId)
-      .journal.events()
-      .findLast(each => each.kind === kind)
+    runToCompletion(cluster.node(nodeId).journal.eventsInSteps()).findLast(
+      each => each.kind === kind,
+    )
   await until(() => find() !== undefined)
   return find()
 }
@@ -70,7 +70,7 @@ test('rejected writes are counted in one event, which ends when writes are accep
   const resumed = await waitForEvent(cluster, leader, 'writes.resumed')
   expect(resumed.cause).toBe((await waitForEvent(cluster, leader, 'isr.expanded')).id)
   expect(resumed.facts.reason).toBe('enoughInSync')
-  const events = cluster.node(leader).journal.events()
+  const events = runToCompletion(cluster.node(leader).journal.eventsInSteps())
   expect(events.filter(({ kind }) => kind === 'writes.refused')).toMatchObject([
     {
       about: { topics: [{ name: 'audit', partitions: [[0, 0]] }] },
@@ -93,7 +93,7 @@ test('a stalled group and a long-open transaction are each reported once', async
   await member.commit('former', { 0: 0 })
   await hang(connect(cluster), 'orders')
   await cluster.clock.advance(1500)
-  const events = cluster.node(1).journal.events()
+  const events = runToCompletion(cluster.node(1).journal.eventsInSteps())
   const stalls = events.filter(({ kind }) => /stalled|hanging/.test(kind))
   expect(stalls.toSorted((a, b) => a.kind.localeCompare(b.kind))).toMatchObject([
     { about: { group: 'billing', topics: [{ name: 'orders' }] }, facts: { lag: 2, members: 1 } },

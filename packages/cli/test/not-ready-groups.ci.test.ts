@@ -3,6 +3,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
+import { runToCompletion } from '@trimaran/common'
 import { beforeAll, expect, onTestFinished, test } from 'vitest'
 import { ClusterClient, clientSecurityOf } from '@trimaran/client'
 import { parseProperties } from '@trimaran/config/properties-file'
@@ -53,9 +54,9 @@ test('why reports a group only until it recovers or is deleted', async () => {
 test('the status of a group is printed once, wrapped, and apart from the table', async () => {
   const member = streamsMember(client, 'wide', storing(['orders'], ['wide-changelog'], 3))
   const reported = () =>
-    journal
-      .events()
-      .findLast(({ kind, about }) => kind === 'group.notReady' && about.group === 'wide')
+    runToCompletion(journal.eventsInSteps()).findLast(
+      ({ kind, about }) => kind === 'group.notReady' && about.group === 'wide',
+    )
   await expect.poll(() => member.beat().then(reported), { timeout: 10_000 }).toBeDefined()
   // The broker repeats this event every minute.
   const { kind, about, facts } = reported()

@@ -1,3 +1,4 @@
+import { runToCompletion } from '../src/scheduling/steps.ts'
 import { expect, test } from 'vitest'
 import {
   bean,
@@ -58,11 +59,11 @@ test('a registry keeps rates and percentiles only for metrics that were used', (
   const name = bean('kafka.server', 'X', 'ThingsPerSec')
   const things = registry.counter(name)
   const time = registry.histogram(bean('kafka.server', 'X', 'TimeMs'), timeBounds, { of: 'a' })
-  registry.sample(0)
+  runToCompletion(registry.sampleInSteps(() => 0))
   expect(registry.meterOf(name)).toBe(null)
   things.add(50)
   time.record(3)
-  registry.sample(5_000)
+  runToCompletion(registry.sampleInSteps(() => 5_000))
   expect(registry.meterOf(name)?.oneMinuteRate).toBe(10)
   expect(registry.prometheusText()).toContain('kafka_server_x_timems{of="a",quantile="0.50"} 3\n')
 })

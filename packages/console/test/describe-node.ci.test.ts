@@ -186,7 +186,10 @@ test('a node lists its 2,000 busiest clients, with truncated IDs', () => {
     clock: { monotonicMs: () => 0 },
     image: () => ({ topicsByName: new Map(), deletions: new Map() }),
     inspection: {
-      nodeDetails: () => ({ warnings: [] }),
+      *nodeDetailsInSteps() {
+        yield
+        return { warnings: [], tier: null }
+      },
       connections: () => connections,
       tier: () => undefined,
     },

@@ -1,4 +1,4 @@
-import { decodeSnapshot, encodeSnapshot } from '@trimaran/metadata'
+import { decodeSnapshot, encodeSnapshot } from '@trimaran/test-support/metadata/snapshots'
 import { expect, test } from 'vitest'
 import { TestCluster } from '@trimaran/test-support/controller/harness'
 

@@ -1,6 +1,7 @@
-import { ClusterError, type VoterChangeError } from '@trimaran/common'
+import { ClusterError, runToCompletion, type VoterChangeError } from '@trimaran/common'
 import { errorCodes } from '@trimaran/common/error-codes'
-import { type ControllerRequests, encodeSnapshot } from '@trimaran/metadata'
+import type { ControllerRequests } from '@trimaran/metadata'
+import { encodeSnapshot } from '@trimaran/test-support/metadata/snapshots'
 import { expect, test } from 'vitest'
 import { partitionsPerStepMax, recordsPerEntryMax } from '../src/cluster.ts'
 import { TestCluster } from '@trimaran/test-support/controller/harness'
@@ -178,11 +179,11 @@ test('fencing a broker with many partitions is split into steps and entries, eac
   expect(recordsByTurn(cluster)).toEqual([partitionsPerStepMax, partitionsPerStepMax, 401])
   const replayed = new TestCluster()
   for (const entry of cluster.log.entries) {
-    replayed.loader.committed([entry], entry.offset + 1)
+    runToCompletion(replayed.loader.applyInSteps([entry], entry.offset + 1))
     if (entry.offset < entries) continue
     const snapshot = encodeSnapshot(replayed.image)
     const copy = new TestCluster()
-    copy.loader.snapshotLoaded(snapshot, replayed.image.endOffset)
+    runToCompletion(copy.loader.loadSnapshotInSteps(snapshot, replayed.image.endOffset))
     expect(encodeSnapshot(copy.image)).toEqual(snapshot)
   }
   expect(cluster.partition('b', 1_199)).toMatchObject({ leader: 2, isr: [2] })

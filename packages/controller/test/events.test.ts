@@ -1,3 +1,4 @@
+import { runToCompletion } from '@trimaran/common'
 import { expect, test } from 'vitest'
 import { EventDeriver } from '@trimaran/journal/derive'
 import { MetadataLoader } from '@trimaran/metadata'
@@ -452,6 +453,6 @@ test('a node derives the same events however its entries are batched', async () 
   const events = []
   const observer = new EventDeriver(event => events.push(event))
   const loader = new MetadataLoader({ publishers: [], observer })
-  loader.committed(cluster.log.entries, cluster.log.nextOffset)
+  runToCompletion(loader.applyInSteps(cluster.log.entries, cluster.log.nextOffset))
   expect(events).toEqual(cluster.journal)
 })

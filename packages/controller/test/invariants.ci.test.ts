@@ -3,7 +3,6 @@ import {
   decodeRecords,
   deletionKey,
   emptyImage,
-  encodeSnapshot,
   type Image,
   isBrokerActive,
   isLegalPartitionTransition,
@@ -12,6 +11,7 @@ import {
   partitionStateOf,
   replicaStateOf,
 } from '@trimaran/metadata'
+import { encodeSnapshot } from '@trimaran/test-support/metadata/snapshots'
 import { effectiveMinIsr } from '@trimaran/metadata/min-isr'
 import { expect, test } from 'vitest'
 import { ClusterIndex } from '../src/cluster-index.ts'
@@ -266,7 +266,7 @@ test('whatever happens, the rules hold after every entry, and every node has the
       // The entries are applied one by one, to see that nothing half done is ever published (M4).
       const fresh = cluster.log.entries.filter(each => each.offset >= twin.image.endOffset)
       for (const entry of fresh) {
-        twin.committed([entry], entry.offset + 1)
+        runToCompletion(twin.applyInSteps([entry], entry.offset + 1))
         for (const { id, epoch, fenced } of twin.image.brokers.values()) {
           if (!fenced) restarting.delete(id)
           else if (epoch !== before.brokers.get(id)?.epoch) restarting.add(id)

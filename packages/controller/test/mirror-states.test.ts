@@ -1,4 +1,8 @@
-import { decodeSnapshot, deltaBetween, encodeSnapshot } from '@trimaran/metadata'
+import {
+  decodeSnapshot,
+  deltaBetween,
+  encodeSnapshot,
+} from '@trimaran/test-support/metadata/snapshots'
 import { nameOf, TestCluster, uuid } from '@trimaran/test-support/controller/harness'
 import { expect, test } from 'vitest'
 

@@ -1,11 +1,6 @@
 import { must } from '@trimaran/common'
-import {
-  decodeSnapshot,
-  describeBrokerConfigs,
-  describeTopicConfigs,
-  encodeSnapshot,
-  sharedSettingsOf,
-} from '@trimaran/metadata'
+import { describeBrokerConfigs, describeTopicConfigs, sharedSettingsOf } from '@trimaran/metadata'
+import { decodeSnapshot, encodeSnapshot } from '@trimaran/test-support/metadata/snapshots'
 import { describe, expect, test } from 'vitest'
 import { nameOf, TestCluster } from '@trimaran/test-support/controller/harness'
 import { concurrentReassignmentsMax } from '../src/topics/replication-factors.ts'

@@ -1,16 +1,18 @@
 import { readFileSync } from 'node:fs'
 import { partitionKey } from '@trimaran/common'
 import {
-  decodeSnapshot,
-  deltaBetween,
   effectiveTopicConfig,
   emptyRemoteLog,
   encodeRecords,
-  encodeSnapshot,
   newTier,
   remoteEpochsMax,
   enforcesSubnets,
 } from '@trimaran/metadata'
+import {
+  decodeSnapshot,
+  deltaBetween,
+  encodeSnapshot,
+} from '@trimaran/test-support/metadata/snapshots'
 import { describe, expect, test } from 'vitest'
 import { nameOf, TestCluster, uuid } from '@trimaran/test-support/controller/harness'
 

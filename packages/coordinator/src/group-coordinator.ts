@@ -5,7 +5,6 @@ import {
   type LogEvent,
   Pace,
   type Random,
-  runToCompletion,
   type Steps,
 } from '@trimaran/common'
 import { errorCodes, type MarkerResult, type TransactionMarker } from '@trimaran/protocol'
@@ -403,12 +402,10 @@ export class GroupCoordinator {
     ])
   }
 
-  /** Lists the groups that this broker coordinates. Clients query every broker. */
-  listGroups(request: ListGroupsRequest): ListGroupsResponse {
-    return runToCompletion(this.listGroupsInSteps(request))
-  }
-
-  /** Takes a step per partition. A client retries if one was replaced meanwhile. */
+  /**
+   * Lists the groups that this broker coordinates. Clients query every broker. Takes a step per
+   * partition. A client retries if one was replaced meanwhile.
+   */
   *listGroupsInSteps(request: ListGroupsRequest): Steps<ListGroupsResponse> {
     const shards = new Set(this.#shards.values())
     const matchesFilter = listFilter(request)
@@ -468,18 +465,14 @@ export class GroupCoordinator {
     return committedOffsets([...this.#shards.values()], this.#options.config.hiddenGroupId)
   }
 
-  status(): {
+  *statusInSteps(): Steps<{
     /** Group counts by type and state. States without groups are omitted. */
     readonly groups: Readonly<Record<GroupTypeName, Readonly<Record<string, number>>>>
     /** @deprecated Use `groups.classic`. */
     readonly groupsByState: Readonly<Record<GroupState, number>>
     readonly loadingPartitions: number
     readonly partitions: number
-  } {
-    return runToCompletion(this.statusInSteps())
-  }
-
-  *statusInSteps(): Steps<ReturnType<GroupCoordinator['status']>> {
+  }> {
     const { groups, loadingPartitions } = yield* countGroups([...this.#shards.values()])
     const none = { Empty: 0, PreparingRebalance: 0, CompletingRebalance: 0, Stable: 0, Dead: 0 }
     const groupsByState = { ...none, ...groups.classic }

@@ -1,4 +1,4 @@
-import { type LeaderEpoch, runToCompletion, type Steps } from '@trimaran/common'
+import type { LeaderEpoch, Steps } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import { storedStringLengthMax } from './config.ts'
 import { Shards } from './shard/shards.ts'
@@ -187,10 +187,6 @@ export class TransactionCoordinator {
     } finally {
       this.#listingCount--
     }
-  }
-
-  counts(): TransactionCounts {
-    return runToCompletion(this.countsInSteps())
   }
 
   *countsInSteps(): Steps<TransactionCounts> {

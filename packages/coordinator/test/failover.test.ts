@@ -1,3 +1,4 @@
+import { runToCompletion } from '@trimaran/common'
 import { encodeBatch, errorCodes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
 import { encodeGroupRecords } from '../src/group/records.ts'
@@ -40,7 +41,9 @@ test("a broker that does not lead the group's partition returns NOT_COORDINATOR"
     (await coordinator.deleteOffsets({ groupId: 'g', topics })).errorCode,
   ]
   expect(codes).toEqual(codes.map(() => NOT_COORDINATOR))
-  expect(coordinator.listGroups({ statesFilter: [], typesFilter: [] })).toEqual({
+  expect(
+    runToCompletion(coordinator.listGroupsInSteps({ statesFilter: [], typesFilter: [] })),
+  ).toEqual({
     errorCode: errorCodes.NONE,
     groups: [],
   })
@@ -61,7 +64,7 @@ test('while the partition is loading, only heartbeats succeed', async () => {
     coordinator.fetchOffsets(request).errorCode,
     coordinator.describeGroup('g').errorCode,
     (await coordinator.deleteGroup('g')).errorCode,
-    coordinator.listGroups({ statesFilter: [], typesFilter: [] }).errorCode,
+    runToCompletion(coordinator.listGroupsInSteps({ statesFilter: [], typesFilter: [] })).errorCode,
   ]
   expect(codes).toEqual(codes.map(() => COORDINATOR_LOAD_IN_PROGRESS))
   expect(await coordinator.heartbeat(beat)).toEqual({ errorCode: errorCodes.NONE })
@@ -181,7 +184,10 @@ test('a failover during the load cancels that load', async () => {
   world.log.replicate()
   await world.clock.run(500)
   expect(fetched(world)).toBe(1)
-  expect(world.coordinators[1]?.status()).toMatchObject({ partitions: 0, loadingPartitions: 0 })
+  expect(runToCompletion(world.coordinators[1].statusInSteps())).toMatchObject({
+    partitions: 0,
+    loadingPartitions: 0,
+  })
 })
 
 test('a compacted log with gaps, also at its end, and batches larger than the buffer is loaded', async () => {

@@ -2,6 +2,7 @@
  * Shard behavior common to all group types: listing, offsets, deletion, and loading a compacted
  * log.
  */
+import { runToCompletion } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
@@ -50,7 +51,9 @@ const joinAs = {
 }
 
 const list = (world, filters = {}) =>
-  world.coordinator.listGroups({ statesFilter: [], typesFilter: [], ...filters })
+  runToCompletion(
+    world.coordinator.listGroupsInSteps({ statesFilter: [], typesFilter: [], ...filters }),
+  )
 const deleteGroup = async world => (await world.wait(world.coordinator.deleteGroup('g'))).errorCode
 const fetch = (world, change = {}) =>
   world.coordinator.fetchOffsets({ groupId: 'g', topics: null, requireStable: false, ...change })
@@ -103,8 +106,11 @@ test('lists and gauges have every type, and a list is complete or an error (libr
     share: { Stable: 1 },
     streams: {},
   }
-  expect(world.coordinator.status().groups).toEqual(counts)
-  expect(world.coordinator.status().groupsByState).toMatchObject({ Empty: 1, Stable: 0 })
+  expect(runToCompletion(world.coordinator.statusInSteps()).groups).toEqual(counts)
+  expect(runToCompletion(world.coordinator.statusInSteps()).groupsByState).toMatchObject({
+    Empty: 1,
+    Stable: 0,
+  })
   await world.failOver({ knownTo: 0 })
   expect(list(world).errorCode).toBe(errorCodes.COORDINATOR_LOAD_IN_PROGRESS)
   world.log.replicate()

@@ -1,3 +1,4 @@
+import { runToCompletion } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import { beforeEach, expect, test } from 'vitest'
 import { beating, subscription, text } from './requests.ts'
@@ -40,7 +41,10 @@ test('a member id that was never given out, or has expired, is unknown', async (
   await world.clock.run(10_001)
   const late = await world.join({ memberId })
   expect(late.errorCode).toBe(errorCodes.UNKNOWN_MEMBER_ID)
-  expect(world.coordinator.listGroups({ statesFilter: [], typesFilter: [] }).groups).toEqual([])
+  expect(
+    runToCompletion(world.coordinator.listGroupsInSteps({ statesFilter: [], typesFilter: [] }))
+      .groups,
+  ).toEqual([])
 })
 
 test.each([
@@ -92,7 +96,7 @@ test.each([
 ])('JoinGroup with %s is rejected', async (_what, change, errorCode) => {
   const response = await world.join(change)
   expect(response.errorCode).toBe(errorCode)
-  expect(world.coordinator.status().groups.classic.Empty).toBeUndefined()
+  expect(runToCompletion(world.coordinator.statusInSteps()).groups.classic.Empty).toBeUndefined()
 })
 
 test.each([

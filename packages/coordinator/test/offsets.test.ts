@@ -1,3 +1,4 @@
+import { runToCompletion } from '@trimaran/common'
 import { encodeBatch, errorCodes } from '@trimaran/protocol'
 import { beforeEach, expect, test, onTestFinished, vi } from 'vitest'
 import { GroupShard } from '../src/group/group-shard.ts'
@@ -32,7 +33,9 @@ test('a consumer without group management commits into a group that is empty', a
     },
   ])
   expect(
-    world.coordinator.listGroups({ statesFilter: ['empty'], typesFilter: ['Classic'] }).groups,
+    runToCompletion(
+      world.coordinator.listGroupsInSteps({ statesFilter: ['empty'], typesFilter: ['Classic'] }),
+    ).groups,
   ).toEqual([{ groupId: 'g', protocolType: '', groupState: 'Empty', groupType: 'classic' }])
 })
 
@@ -274,7 +277,10 @@ test('the offsets of a deleted topic are removed from all groups, even if the lo
   world.log.faults.reject = () => errorCodes.NONE
   await world.clock.run(2000)
   expect([allOffsets(), allOffsets('h')]).toEqual([[], []])
-  expect(world.coordinator.listGroups({ statesFilter: [], typesFilter: [] }).groups).toEqual([])
+  expect(
+    runToCompletion(world.coordinator.listGroupsInSteps({ statesFilter: [], typesFilter: [] }))
+      .groups,
+  ).toEqual([])
 })
 
 test.each([
@@ -300,7 +306,7 @@ test('offsets without group management expire a while after their commit', async
   await world.clock.run(1.5 * dayMs)
   expect(allOffsets()[0]?.partitions.map(each => each.partition)).toEqual([1])
   await world.clock.run(8 * dayMs)
-  expect(world.coordinator.status().groups.classic.Empty).toBeUndefined()
+  expect(runToCompletion(world.coordinator.statusInSteps()).groups.classic.Empty).toBeUndefined()
 })
 
 test("a mirror's offsets expire only after its promotion", async () => {

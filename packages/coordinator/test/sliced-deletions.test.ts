@@ -1,3 +1,4 @@
+import { runToCompletion } from '@trimaran/common'
 import { flushMicrotasks } from '@trimaran/common/testing/sim-clock'
 import { errorCodes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
@@ -40,7 +41,7 @@ async function expectOffsetsBeforeAndAfterReload(world: World, offsets: number[]
   world.clock.stepsPerSlice = 1000
   world.elect(0)
   await world.clock.run(100)
-  expect(world.coordinator.status().loadingPartitions).toBe(0)
+  expect(runToCompletion(world.coordinator.statusInSteps()).loadingPartitions).toBe(0)
   expect(offsetsOf(world)).toEqual(offsets)
 }
 

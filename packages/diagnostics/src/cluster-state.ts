@@ -119,9 +119,6 @@ function findRejectingWrites(snapshot: HealthSnapshot): Steps<TopicPartitions[]>
   )
 }
 
-export const stateFromSnapshot = (history: EventHistory, snapshot: HealthSnapshot): ClusterState =>
-  runToCompletion(stateFromSnapshotInSteps(history, snapshot))
-
 export function* stateFromSnapshotInSteps(
   history: EventHistory,
   snapshot: HealthSnapshot,

@@ -3,7 +3,7 @@
  * cause, whether data is safe, and suggested fixes. It is built from findings: the problems that
  * the individual health rules detect.
  */
-import type { ClusterEvent, EventId, NodeId } from '@trimaran/common'
+import { type ClusterEvent, type EventId, type NodeId, runToCompletion } from '@trimaran/common'
 import { affectedNodeOf, type NodeOutage } from './history/node-outages.ts'
 import { metadataOffsetOf } from '@trimaran/journal/file-format'
 import { brokenLinksText, findBrokenLinksOf } from './broken-links.ts'
@@ -28,7 +28,7 @@ import { EventHistory, toEventHistory, type HistoryEvent } from './history/event
 import {
   activeConditions,
   stateFromEvents,
-  stateFromSnapshot,
+  stateFromSnapshotInSteps,
   type ClusterState,
   findLinkRejection,
   isGainingReplicas,
@@ -75,7 +75,8 @@ export const evaluateRunningCluster = (
   snapshot: HealthSnapshot,
   events: EventHistory | Iterable<ClusterEvent>,
   context: RemedyContext = {},
-): HealthVerdict => evaluate(stateFromSnapshot(toEventHistory(events), snapshot), context)
+): HealthVerdict =>
+  evaluate(runToCompletion(stateFromSnapshotInSteps(toEventHistory(events), snapshot)), context)
 
 /** When a whole cluster is stopped, all its nodes begin to stop within this time. */
 const stopSpanMs = 2000

@@ -1,3 +1,4 @@
+import { runToCompletion } from '@trimaran/common'
 import { SimClock } from '@trimaran/common/testing/sim-clock'
 import { encodeRecords, MetadataLoader } from '@trimaran/metadata'
 import { expect, test } from 'vitest'
@@ -22,10 +23,10 @@ function start() {
   const loader = new MetadataLoader({ publishers: [watch] })
   const commit = (...records) => {
     const offset = loader.image.endOffset
-    loader.committed([{ offset, payload: encodeRecords(records) }], offset + 1)
+    runToCompletion(loader.applyInSteps([{ offset, payload: encodeRecords(records) }], offset + 1))
   }
   const loadSnapshot = (...records) =>
-    loader.snapshotLoaded(encodeRecords(records), loader.image.endOffset + 10)
+    runToCompletion(loader.loadSnapshotInSteps(encodeRecords(records), loader.image.endOffset + 10))
   commit(...users)
   const closed: string[] = []
   const logins = new Map()

@@ -2,7 +2,7 @@ export type { AclIndex, AclIndexer } from './security/acl-index.ts'
 export type { ChangeOrigin } from './records/change-origin.ts'
 export * from './requests/controller-requests.ts'
 export type { ElectionBlocker } from './partitions/election-blocker.ts'
-export { deltaBetween, deltaBetweenInSteps } from './image/delta-between.ts'
+export { deltaBetweenInSteps } from './image/delta-between.ts'
 export { Delta } from './image/delta.ts'
 export * from './features.ts'
 export * from './partitions/handover.ts'
@@ -34,13 +34,7 @@ export { isRestorable } from './records/restorable-records.ts'
 export * from './security/security-records.ts'
 export * from './security/security-rules.ts'
 export * from './security/subnet-acls.ts'
-export {
-  decodeSnapshot,
-  decodeSnapshotInSteps,
-  encodeSnapshot,
-  encodeSnapshotInSlices,
-  snapshotRecords,
-} from './image/snapshot.ts'
+export { decodeSnapshotInSteps, encodeSnapshotInSlices, snapshotRecords } from './image/snapshot.ts'
 export {
   type RecordCause,
   replicatedEventId,

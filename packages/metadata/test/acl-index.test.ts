@@ -1,4 +1,4 @@
-import { Prng, randomUuid } from '@trimaran/common'
+import { Prng, randomUuid, runToCompletion } from '@trimaran/common'
 import {
   aclOperations,
   aclPermissions,
@@ -9,7 +9,8 @@ import {
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { emptyImage } from '../src/image/image.ts'
 import { AclIndexer } from '../src/security/acl-index.ts'
-import { encodeRecords, encodeSnapshot, MetadataLoader, PersistentMap } from '../src/index.ts'
+import { encodeRecords, MetadataLoader, PersistentMap } from '../src/index.ts'
+import { encodeSnapshot } from '@trimaran/test-support/metadata/snapshots'
 
 const settings = { superUsers: new Set(), allowsIfNoAclFound: false }
 const names = ['*', 'a', 'b', 'ab', 'ba', 'abc']
@@ -77,10 +78,10 @@ function aclEntry(count, seed) {
 test.for(['an entry', 'a snapshot'])('the ACLs of %s are indexed before publication', source => {
   const entries = [aclEntry(3, 1), aclEntry(640, 2)].map((payload, offset) => ({ offset, payload }))
   const reference = new MetadataLoader({ publishers: [] })
-  reference.committed(entries, 2)
+  runToCompletion(reference.applyInSteps(entries, 2))
   const aclIndexer = new AclIndexer(settings)
   const loader = new MetadataLoader({ publishers: [], aclIndexer })
-  loader.committed(entries.slice(0, 1), 1)
+  runToCompletion(loader.applyInSteps(entries.slice(0, 1), 1))
   const before = loader.image
   const { authorizer } = aclIndexer.indexOf(before)
   const decisions = decisionsOf(authorizer)

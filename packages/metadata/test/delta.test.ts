@@ -1,4 +1,4 @@
-import { AssertionError } from '@trimaran/common'
+import { AssertionError, runToCompletion } from '@trimaran/common'
 import { Delta, type LocalPartition, type MetadataRecord } from '@trimaran/metadata'
 import { expect, test } from 'vitest'
 import {
@@ -93,13 +93,18 @@ test('local changes are the to-do list of one broker', () => {
   ])
   const names = (list: readonly LocalPartition[]) =>
     list.map(each => `${each.topicName}-${each.image.partition} epoch ${each.image.leaderEpoch}`)
-  const one = delta.localChanges(1)
+  const one = runToCompletion(delta.localChangesInSteps(1))
   expect(names(one.leaders)).toEqual(['orders-0 epoch 0'])
   expect(names(one.followers)).toEqual(['orders-1 epoch 1'])
-  const three = delta.localChanges(3)
+  const three = runToCompletion(delta.localChangesInSteps(3))
   expect(names(three.leaders)).toEqual(['orders-1 epoch 1', 'payments-0 epoch 0'])
   expect(names(three.followers)).toEqual(['orders-0 epoch 0'])
-  expect(delta.localChanges(9)).toEqual({ leaders: [], followers: [], deletes: [], deletions: [] })
+  expect(runToCompletion(delta.localChangesInSteps(9))).toEqual({
+    leaders: [],
+    followers: [],
+    deletes: [],
+    deletions: [],
+  })
 })
 
 const removal = (brokerIds: readonly number[]): MetadataRecord[] => [
@@ -116,7 +121,7 @@ test('a removed topic is gone at once with its configs; its replicas are deleted
   expect(after.configs.size).toBe(0)
   expect([...delta.changedConfigs]).toEqual(['topic:orders'])
   expect(delta.removedTopics.get(orders)?.name).toBe('orders')
-  expect(delta.localChanges(2)).toMatchObject({
+  expect(runToCompletion(delta.localChangesInSteps(2))).toMatchObject({
     leaders: [],
     deletes: [{ partition: 0 }, { partition: 1 }],
     deletions: [{ brokerId: 2, partitions: [0, 1] }],
@@ -130,8 +135,8 @@ test('the name of a removed topic can be taken again in the same delta', () => {
     { kind: 'topic', topicId: again, name: 'orders' },
     partition(again, 0),
   ])
-  expect(delta.localChanges(1).deletes).toHaveLength(2)
-  expect(delta.localChanges(1).leaders).toMatchObject([
+  expect(runToCompletion(delta.localChangesInSteps(1)).deletes).toHaveLength(2)
+  expect(runToCompletion(delta.localChangesInSteps(1)).leaders).toMatchObject([
     { topicId: again, image: { leaderEpoch: 0 } },
   ])
   expect(delta.apply(12).topicsByName.get('orders')?.id).toBe(again)
@@ -148,10 +153,12 @@ test('a replica that is taken out of the assignment is deleted where it was', ()
       leader: 1,
     },
   ])
-  expect(delta.localChanges(3).deletes).toEqual([
+  expect(runToCompletion(delta.localChangesInSteps(3)).deletes).toEqual([
     { topicId: orders, topicName: 'orders', partition: 0 },
   ])
-  expect(delta.localChanges(1).leaders).toMatchObject([{ image: { leaderEpoch: 1 } }])
+  expect(runToCompletion(delta.localChangesInSteps(1)).leaders).toMatchObject([
+    { image: { leaderEpoch: 1 } },
+  ])
 })
 
 test.each<[string, readonly MetadataRecord[], string]>([
@@ -286,7 +293,10 @@ test('the cost of replay and apply depends on the change, not on the size of the
     const delta = replayed(image, [
       { kind: 'partitionChange', topicId: id, partition: round % 10, leader: (round % 3) + 1 },
     ])
-    expect(delta.localChanges(1).leaders.length + delta.localChanges(1).followers.length).toBe(1)
+    expect(
+      runToCompletion(delta.localChangesInSteps(1)).leaders.length +
+        runToCompletion(delta.localChangesInSteps(1)).followers.length,
+    ).toBe(1)
     image = delta.apply(11 + round)
   }
 })

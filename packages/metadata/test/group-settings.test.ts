@@ -2,11 +2,9 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { parseOffsetReset } from '../src/configs/offset-reset.ts'
 import {
-  decodeSnapshot,
   Delta,
   describeGroupConfigs,
   emptyImage,
-  encodeSnapshot,
   featureLevelOf,
   formatVersionOf,
   resolveGroupSettings,
@@ -15,6 +13,7 @@ import {
   type Image,
   type MetadataRecord,
 } from '../src/index.ts'
+import { decodeSnapshot, encodeSnapshot } from '@trimaran/test-support/metadata/snapshots'
 
 const none = new Map<string, string>()
 const file = (values: Record<string, string>) => new Map(Object.entries(values))

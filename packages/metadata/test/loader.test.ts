@@ -1,16 +1,18 @@
-import { AssertionError } from '@trimaran/common'
+import { AssertionError, runToCompletion } from '@trimaran/common'
 import {
-  decodeSnapshot,
-  deltaBetween,
   emptyImage,
   encodeRecords,
-  encodeSnapshot,
   type LocalChanges,
   type LocalPartition,
   MetadataLoader,
   type MetadataRecord,
   type Transition,
 } from '@trimaran/metadata'
+import {
+  decodeSnapshot,
+  deltaBetween,
+  encodeSnapshot,
+} from '@trimaran/test-support/metadata/snapshots'
 import { expect, test } from 'vitest'
 import {
   config,
@@ -93,14 +95,16 @@ test('publishers see committed entries as one delta, in order', () => {
   const seen: Seen[] = []
   const transitions: Transition[] = []
   const loader = loaderWith(seen, transitions)
-  loader.committed(
-    [
-      { offset: 1, payload: encodeRecords(threeBrokers) },
-      { offset: 3, payload: encodeRecords(ordersOnThreeBrokers.slice(threeBrokers.length)) },
-    ],
-    5,
+  runToCompletion(
+    loader.applyInSteps(
+      [
+        { offset: 1, payload: encodeRecords(threeBrokers) },
+        { offset: 3, payload: encodeRecords(ordersOnThreeBrokers.slice(threeBrokers.length)) },
+      ],
+      5,
+    ),
   )
-  loader.committed([], 7)
+  runToCompletion(loader.applyInSteps([], 7))
   expect(seen).toEqual([
     { changed: [orders], removed: [], brokers: [1, 2, 3], endOffset: 5 },
     { changed: [], removed: [], brokers: [], endOffset: 7 },
@@ -112,17 +116,19 @@ test('publishers see committed entries as one delta, in order', () => {
 test('entries that go back or repeat stop the node', () => {
   const loader = loaderWith([])
   const entry = (offset: number) => ({ offset, payload: encodeRecords([{ kind: 'noOp' }]) })
-  loader.committed([entry(4)], 5)
-  expect(() => loader.committed([entry(4)], 6)).toThrow(AssertionError)
-  expect(() => loader.committed([], 3)).toThrow(AssertionError)
-  expect(() => loader.committed([entry(9)], 8)).toThrow(AssertionError)
+  runToCompletion(loader.applyInSteps([entry(4)], 5))
+  expect(() => runToCompletion(loader.applyInSteps([entry(4)], 6))).toThrow(AssertionError)
+  expect(() => runToCompletion(loader.applyInSteps([], 3))).toThrow(AssertionError)
+  expect(() => runToCompletion(loader.applyInSteps([entry(9)], 8))).toThrow(AssertionError)
 })
 
 test('a snapshot is published like a log: what is missing was removed', () => {
   const seen: Seen[] = []
   const loader = loaderWith(seen)
-  loader.committed([{ offset: 1, payload: encodeRecords(ordersOnThreeBrokers) }], 2)
-  loader.snapshotLoaded(encodeSnapshot(imageOf(richCluster, 30)), 30)
+  runToCompletion(
+    loader.applyInSteps([{ offset: 1, payload: encodeRecords(ordersOnThreeBrokers) }], 2),
+  )
+  runToCompletion(loader.loadSnapshotInSteps(encodeSnapshot(imageOf(richCluster, 30)), 30))
   expect(seen[1]).toEqual({ changed: [payments], removed: [orders], brokers: [], endOffset: 30 })
   expect(loader.image.topicsByName.has('orders')).toBe(false)
 })
@@ -142,7 +148,9 @@ test('the delta between two images gives the same to-do list as the records betw
   // The image goes through bytes, so that the two share nothing.
   const between = deltaBetween(before, decodeSnapshot(encodeSnapshot(after), 15))
   for (const brokerId of [1, 2, 3]) {
-    expect(sorted(between.localChanges(brokerId))).toEqual(sorted(delta.localChanges(brokerId)))
+    expect(sorted(runToCompletion(between.localChangesInSteps(brokerId)))).toEqual(
+      sorted(runToCompletion(delta.localChangesInSteps(brokerId))),
+    )
   }
   expect(between.changedBrokers).toEqual(delta.changedBrokers)
   expect(between.changedConfigs).toEqual(delta.changedConfigs)

@@ -1,11 +1,6 @@
 import { AssertionError } from '@trimaran/common'
-import {
-  decodeSnapshot,
-  Delta,
-  emptyImage,
-  encodeSnapshot,
-  quotaEntityKey,
-} from '@trimaran/metadata'
+import { Delta, emptyImage, quotaEntityKey } from '@trimaran/metadata'
+import { decodeSnapshot, encodeSnapshot } from '@trimaran/test-support/metadata/snapshots'
 import { expect, test } from 'vitest'
 import { securityRecords, securityRemovals } from './security-records.ts'
 

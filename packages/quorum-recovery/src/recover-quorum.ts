@@ -3,7 +3,7 @@
  * I/O. The quorum history is the ID of a quorum's bootstrap and of each later `quorum recover`.
  */
 import { hash } from 'node:crypto'
-import { type BrokerId, noLeader, type Uuid, type Voter } from '@trimaran/common'
+import { type BrokerId, noLeader, runToCompletion, type Uuid, type Voter } from '@trimaran/common'
 import {
   Delta,
   encodeRecords,
@@ -52,12 +52,13 @@ export function readSurvivingMetadata({
   entries,
 }: DurableState): SurvivingMetadata {
   const loader = new MetadataLoader({ publishers: [] })
-  if (snapshot !== null) loader.snapshotLoaded(snapshot.state, snapshot.id.endOffset)
+  if (snapshot !== null)
+    runToCompletion(loader.loadSnapshotInSteps(snapshot.state, snapshot.id.endOffset))
   const endOffset = logStartOffset + entries.length
   const data = entries.flatMap(({ kind, payload }, index) =>
     kind === 'data' ? [{ offset: logStartOffset + index, payload }] : [],
   )
-  loader.committed(data, endOffset)
+  runToCompletion(loader.applyInSteps(data, endOffset))
   const voters = entries.findLast(({ kind }) => kind === 'voters')?.payload ?? snapshot?.voters
   const lastEpoch = entries.at(-1)?.epoch ?? snapshot?.id.epoch ?? 0
   return {

@@ -1,5 +1,6 @@
 import { zeroUuid } from '@trimaran/common'
-import { decodeSnapshot, mirroredEpochMax, recoveryEpochMargin } from '@trimaran/metadata'
+import { mirroredEpochMax, recoveryEpochMargin } from '@trimaran/metadata'
+import { decodeSnapshot } from '@trimaran/test-support/metadata/snapshots'
 import { TestCluster, uuid } from '@trimaran/test-support/controller/harness'
 import { expect, test } from 'vitest'
 import { recoverQuorum } from '../src/recover-quorum.ts'

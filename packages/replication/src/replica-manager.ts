@@ -530,10 +530,6 @@ export class ReplicaManager {
     return () => this.#listeners.delete(listener)
   }
 
-  status(): ReplicationStatus {
-    return runToCompletion(this.statusInSteps())
-  }
-
   *statusInSteps(): Steps<ReplicationStatus> {
     const { isrChanges, sessions } = this.#leaderSide
     return {

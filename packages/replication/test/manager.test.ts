@@ -1,4 +1,4 @@
-import { ClusterError } from '@trimaran/common'
+import { ClusterError, runToCompletion } from '@trimaran/common'
 import type { MetadataRecord } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
@@ -79,7 +79,7 @@ test('at the deadline a delayed produce fails with a timeout', async () => {
   expect(delayed.value).toBeUndefined()
   await cluster.clock.run(1)
   expect(delayed.value).toMatchObject({ errorCode: errorCodes.REQUEST_TIMED_OUT })
-  expect(cluster.node(1).manager.status().parkedProduces).toBe(0)
+  expect(runToCompletion(cluster.node(1).manager.statusInSteps()).parkedProduces).toBe(0)
 })
 
 test('a leader that lost its leadership fails all delayed requests', async () => {
@@ -142,7 +142,7 @@ test('a log that fails takes only its partition offline', async () => {
   expect(await cluster.read(1, 0)).toMatchObject({ errorCode: errorCodes.KAFKA_STORAGE_ERROR })
   expect(cluster.replica(1)?.role).toBe('offline')
   expect(await cluster.appendWithin(1, 1, { partition: 1 })).toBe(errorCodes.NONE)
-  expect(cluster.node(1).manager.status().offlineReplicaCount).toBe(1)
+  expect(runToCompletion(cluster.node(1).manager.statusInSteps()).offlineReplicaCount).toBe(1)
 })
 
 test('a leader whose log failed resigns, however often it has to retry', async () => {
@@ -343,11 +343,11 @@ test('an unfenced replica that catches up joins the ISR through the controller',
   void cluster.append(1)
   await cluster.clock.run(10)
   expect(cluster.replica(1)?.isr).toEqual([1, 2])
-  expect(cluster.node(1).manager.status().underReplicatedPartitions).toBe(1)
+  expect(runToCompletion(cluster.node(1).manager.statusInSteps()).underReplicatedPartitions).toBe(1)
   cluster.controller.unfence(3)
   await cluster.clock.run(10)
   expect(cluster.replica(1)?.isr).toEqual([1, 2, 3])
-  expect(cluster.node(1).manager.status()).toMatchObject({
+  expect(runToCompletion(cluster.node(1).manager.statusInSteps())).toMatchObject({
     underReplicatedPartitions: 0,
     isrExpands: 1,
   })
@@ -545,7 +545,7 @@ test('listeners are notified of elections, with the epoch, and of resignations',
 test('the description of the log directory has every replica', async () => {
   const cluster = await clusterWithRecord()
   const log = cluster.log(2)
-  expect(await cluster.node(2).manager.logDirs().describe()).toEqual([
+  expect(runToCompletion(await cluster.node(2).manager.logDirs().describeInSteps())).toEqual([
     {
       path: 'data',
       isCordoned: false,

@@ -4,7 +4,8 @@
  */
 import type { BrokerId } from '@trimaran/common'
 import { defaultLogConfig } from '@trimaran/log/testing'
-import { deltaBetween, emptyImage } from '@trimaran/metadata'
+import { emptyImage } from '@trimaran/metadata'
+import { deltaBetween } from '@trimaran/test-support/metadata/snapshots'
 import { expect, test } from 'vitest'
 import {
   batchOf,

@@ -1,4 +1,4 @@
-import { must } from '@trimaran/common'
+import { must, runToCompletion } from '@trimaran/common'
 import { errorCodes, readBatchHeader } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
 import { highWatermarkLingerMs } from '../src/leader/fetch-sessions.ts'
@@ -91,9 +91,9 @@ test('a fetch whose connection closes is no longer delayed', async () => {
   void cluster
     .node(1)
     .manager.reads.fetch({ ...limits, isolation: 'readUncommitted', partitions: [part] }, waiting)
-  expect(cluster.node(1).manager.status().parkedFetches).toBe(1)
+  expect(runToCompletion(cluster.node(1).manager.statusInSteps()).parkedFetches).toBe(1)
   close()
-  expect(cluster.node(1).manager.status().parkedFetches).toBe(0)
+  expect(runToCompletion(cluster.node(1).manager.statusInSteps()).parkedFetches).toBe(0)
 })
 
 test('followers serve consumers that may read from them, up to their own high watermark', async () => {

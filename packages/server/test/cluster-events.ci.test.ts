@@ -1,13 +1,13 @@
+import { runToCompletion } from '@trimaran/common'
 import { ClusterClient } from '../../client/src/index.ts'
 import { apis } from '@trimaran/protocol'
 import { expect, onTestFinished, test } from 'vitest'
 import { start, until } from '@trimaran/test-support/testkit/clusters'
 
 const replicated = (cluster, nodeId) =>
-  cluster
-    .node(nodeId)
-    .journal.events()
-    .filter(({ id }) => id.startsWith('m'))
+  runToCompletion(cluster.node(nodeId).journal.eventsInSteps()).filter(({ id }) =>
+    id.startsWith('m'),
+  )
 
 async function waitForEvent(cluster, nodeId, fits) {
   await until(() => replicated(cluster, nodeId).some(fits))
@@ -60,7 +60,9 @@ test('a stopping controller records why it resigned, and its successor cites the
   const former = cluster.node(1).raft.status.leaderId
   const { journal } = cluster.node(former)
   await cluster.stop(former)
-  const resigned = journal.events().find(({ kind }) => kind === 'controller.resigned')
+  const resigned = runToCompletion(journal.eventsInSteps()).find(
+    ({ kind }) => kind === 'controller.resigned',
+  )
   expect(resigned.facts.reason).toBe('stopping')
   const next = await waitForEvent(cluster, (former % 3) + 1, ({ facts }) => facts.former === former)
   expect(next.facts.reason).toBe('handedOver')

@@ -11,7 +11,7 @@ import { HungDiskDetector } from '@trimaran/storage/hung-disk-detector'
 import { SlowDiskDetector } from '@trimaran/storage/write-behind/slow-disk-detector'
 import { afterEach, expect, test, vi } from 'vitest'
 import { TierMonitor } from '../../tiering/src/monitor.ts'
-import { healthEvents } from '../src/health/health-events.ts'
+import { selectHealthEvents } from '../src/health/health-events.ts'
 import { healthMetrics } from '../src/health/health-metrics.ts'
 import { snapshotOfStatuses } from '../src/health/status-snapshot.ts'
 import { DiskEvents } from '../src/journal/disk-events.ts'
@@ -34,7 +34,9 @@ function verdictOf(nodes) {
   const observed = nodes.ids.map(id => ({ id, status: nodes.status(id), hasJournal: true }))
   const { status, conditions } = evaluateRunningCluster(
     snapshotOfStatuses(observed, nodes.clock.wallMs()),
-    nodes.ids.flatMap(id => healthEvents(nodes.node(id).journal)),
+    nodes.ids.flatMap(id =>
+      runToCompletion(selectHealthEvents(runToCompletion(nodes.node(id).journal.eventsInSteps()))),
+    ),
   )
   expect(runToCompletion(healthMetrics(nodes.node(nodes.leader)))).toContain(
     `{status="${status}"} 1`,

@@ -1,5 +1,5 @@
 import { afterEach, expect, test, vi } from 'vitest'
-import { concatBytes, Prng } from '@trimaran/common'
+import { concatBytes, Prng, runToCompletion } from '@trimaran/common'
 import { SimDisk } from '@trimaran/log/testing'
 import {
   apis,
@@ -157,7 +157,7 @@ test('three disks that fill together reject producers, commit all they accepted,
   expect((await produce({ topic: 'other' })).errorCode).toBe(errorCodes.NONE)
   expect(nodes.status(1).warnings).toEqual([])
   await nodes.run(1000)
-  const events = nodes.running.get(2).journal.events()
+  const events = runToCompletion(nodes.running.get(2).journal.eventsInSteps())
   const causeOf = kind => events.find(({ id }) => id === events.find(e => e.kind === kind).cause)
   expect(causeOf('writes.refused').kind).toBe('disk.full')
   expect(causeOf('writes.resumed').kind).toBe('disk.freed')

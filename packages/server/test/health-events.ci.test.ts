@@ -1,5 +1,6 @@
+import { runToCompletion } from '@trimaran/common'
 import { expect, test } from 'vitest'
-import { healthEvents } from '../src/health/health-events.ts'
+import { selectHealthEvents } from '../src/health/health-events.ts'
 
 test('/status?events omits the values of unrelated configs', () => {
   const changes = [{ key: 'ssl.keystore.location' }, { key: 'retention.ms' }]
@@ -7,10 +8,14 @@ test('/status?events omits the values of unrelated configs', () => {
     { kind: 'config.overridden', facts: { key: 'ssl.keystore.location', configured: '/keys' } },
     { kind: 'config.changed', facts: { changes } },
   ]
-  expect(healthEvents({ events })).toMatchObject([{ facts: { changes: [changes[1]] } }])
+  expect(runToCompletion(selectHealthEvents(events()))).toMatchObject([
+    { facts: { changes: [changes[1]] } },
+  ])
 })
 
 test.each(['node.died', 'node.internalError'])('/status?events omits the error of %s', kind => {
   const events = () => [{ kind, facts: { code: 'Error', error: 'cannot open /keys' } }]
-  expect(healthEvents({ events })).toMatchObject([{ facts: { code: 'Error', error: null } }])
+  expect(runToCompletion(selectHealthEvents(events()))).toMatchObject([
+    { facts: { code: 'Error', error: null } },
+  ])
 })

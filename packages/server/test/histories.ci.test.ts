@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, test } from 'vitest'
 import { concatBytes } from '@trimaran/common'
-import { encodeSnapshot } from '@trimaran/metadata'
+import { encodeSnapshot } from '@trimaran/test-support/metadata/snapshots'
 import { apis, encodeRequest } from '@trimaran/protocol'
 import { DurableLog } from '@trimaran/raft/testing'
 import { ClosableConnectionContext } from '../../listener/src/kafka-connection.ts'

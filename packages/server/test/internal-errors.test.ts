@@ -1,4 +1,9 @@
-import { ClusterError, programmingErrorFields, unexpectedErrorFields } from '@trimaran/common'
+import {
+  ClusterError,
+  programmingErrorFields,
+  runToCompletion,
+  unexpectedErrorFields,
+} from '@trimaran/common'
 import { MetricsRegistry } from '@trimaran/common/metrics'
 import { SimClock } from '@trimaran/common/testing/sim-clock'
 import { allowInternalErrors } from '@trimaran/test-support/internal-errors'
@@ -37,21 +42,25 @@ test('a flood of errors is counted in full, and is logged once a minute', () => 
   report('Fetch responses')
   expect(metrics.prometheusText()).toContain('\ntrimaran_internal_errors_total 1001\n')
   expect(lines).toMatchObject([{ level: 'error', internalError: true }, { suppressed: 999 }])
-  expect(journal.events()).toMatchObject([{ count: 1001, facts: { code: 'TypeError' } }])
+  expect(runToCompletion(journal.eventsInSteps())).toMatchObject([
+    { count: 1001, facts: { code: 'TypeError' } },
+  ])
 })
 
 test('errors in many places fill neither the log nor the journal', () => {
   const { lines, journal, start, report } = tracked()
   start()
   for (let place = 0; place < 500; place++) report(`place ${place}`)
-  expect([lines.length, journal.events().length]).toEqual([11, 11])
+  expect([lines.length, runToCompletion(journal.eventsInSteps()).length]).toEqual([11, 11])
 })
 
 test('an error during startup reaches the journal once the node has started', () => {
   const { journal, start, report } = tracked()
   report('the S3 thread')
   start()
-  expect(journal.events()).toMatchObject([{ facts: { place: 'the S3 thread' } }])
+  expect(runToCompletion(journal.eventsInSteps())).toMatchObject([
+    { facts: { place: 'the S3 thread' } },
+  ])
 })
 
 test('failures of the environment are not internal errors', () => {

@@ -1,6 +1,6 @@
 import * as fs from 'node:fs'
 import { join } from 'node:path'
-import { Prng } from '@trimaran/common'
+import { Prng, runToCompletion } from '@trimaran/common'
 import { latestEventVersions } from '@trimaran/journal/file-format'
 import { expect, test } from 'vitest'
 import { JournalFiles } from '../src/journal/journal-files.ts'
@@ -88,7 +88,7 @@ test('pagination continues from memory into the files, across a line that is lon
   for (let n = 0; n < 1000; n++) first.emit(moved(nameOf(n)))
   await first.files.close()
   const { journal, clock, files } = await opened(directory)
-  expect(journal.events().length).toBeLessThan(300)
+  expect(runToCompletion(journal.eventsInSteps()).length).toBeLessThan(300)
   const events = latestEventVersions((await allPages(journal, 'clients')).flat())
   expect(events.map(each => Number.parseInt(each.about.group)).reverse()).toEqual([
     ...Array(1000).keys(),

@@ -1,3 +1,4 @@
+import { runToCompletion } from '@trimaran/common'
 import { MetricsRegistry } from '@trimaran/common/metrics'
 import { expect, test } from 'vitest'
 import { loadConfig } from '../../config/src/server-config.ts'
@@ -6,7 +7,7 @@ import { crashEvent, NodeEvents } from '../src/journal/node-events.ts'
 import { SlowDiskDetector } from '../../storage/src/write-behind/slow-disk-detector.ts'
 import { about, allPages, begun, gone, moved, replicated } from './support/journals.ts'
 
-const kindsOf = journal => journal.events().map(({ kind }) => kind)
+const kindsOf = journal => runToCompletion(journal.eventsInSteps()).map(({ kind }) => kind)
 
 test('a log line names its event and its cause, and only the log line has the details', () => {
   const { journal, lines, emit } = begun()
@@ -18,7 +19,7 @@ test('a log line names its event and its cause, and only the log line has the de
     { level: 'error', phrase: 'replica damaged', topic: 'a', partition: 3, ...details },
     { phrase: 'rebuilding corrupt replica', eventId, causeId },
   ])
-  expect(journal.events()[0]).not.toHaveProperty('details')
+  expect(runToCompletion(journal.eventsInSteps())[0]).not.toHaveProperty('details')
 })
 
 test('only the deciding process logs a replicated event, in a line of bounded length', () => {
@@ -52,7 +53,7 @@ test('the fifth repeat within a minute absorbs the rest, and the count restarts 
     await clock.run(1000)
   }
   emit(gone(3))
-  const events = journal.events()
+  const events = runToCompletion(journal.eventsInSteps())
   expect(events.map(({ count }) => count ?? 1)).toEqual([1, 1, 1, 1, 56, 1, 1])
   expect(events[4].lastTime - events[4].time).toBe(55_000)
 })
@@ -65,7 +66,7 @@ test('10,000 logs truncated for one election are one event with that cause', () 
   const facts = { reason: 'diverged', leader: 2, leaderEpoch: 1, from: 5, to: 3, records: 2 }
   for (let partition = 0; partition < 10_000; partition++)
     emit({ kind: 'log.truncated', about: about('a', partition), facts })
-  expect(journal.events().filter(({ node }) => node === 1)).toMatchObject([
+  expect(runToCompletion(journal.eventsInSteps()).filter(({ node }) => node === 1)).toMatchObject([
     { about: { topics }, cause: 'm7.0', count: 10_000, facts: { records: 20_000 } },
   ])
 })
@@ -73,7 +74,9 @@ test('10,000 logs truncated for one election are one event with that cause', () 
 test('scattered partitions become several events, and none is left out', () => {
   const { journal, emit } = begun()
   for (let n = 0; n < 150; n++) emit({ kind: 'replica.reset', about: about('a', 3 * n), facts: {} })
-  expect(journal.events().map(each => each.about.topics[0].partitions.length)).toEqual([64, 64, 22])
+  expect(
+    runToCompletion(journal.eventsInSteps()).map(each => each.about.topics[0].partitions.length),
+  ).toEqual([64, 64, 22])
 })
 
 const setting = key => ({
@@ -151,7 +154,7 @@ test.each([
   for (const [offset, [kind, rest]] of past.entries())
     journal.record(replicated(offset, kind, { time: clock.wallMs(), ...rest }))
   const id = emit(event)
-  expect(journal.events().find(each => each.id === id).cause).toBe(cause)
+  expect(runToCompletion(journal.eventsInSteps()).find(each => each.id === id).cause).toBe(cause)
 })
 
 test('a replay adds nothing, and a recovered quorum may use an offset again', () => {
@@ -193,7 +196,7 @@ test('a start reports how the previous process ended and which numeric settings 
   events.started(new Map(Object.entries({ 'num.partitions': '3' })))
   journal.recordCrash(crashEvent(1, new TypeError('broken')))
   life(journal).events.started(new Map(Object.entries({ 'num.partitions': '6', ...secrets })))
-  const [first, death, second] = journal.events()
+  const [first, death, second] = runToCompletion(journal.eventsInSteps())
   expect(first.facts.previous).toBe('unknown')
   expect(death.facts).toEqual({ code: 'TypeError', error: 'broken', internalError: true })
   expect(second).toMatchObject({ cause: death.id, facts: { previous: 'died' } })
@@ -205,7 +208,7 @@ test.each([true, false])('derived settings are not changes (recorded before: %s)
   const start = (constrainedBytes, overrides) => {
     const { properties, configuredKeys } = loadConfig({ constrainedBytes, overrides })
     life(journal).events.started(properties, following, configuredKeys)
-    return journal.events().at(-1).facts.changedSettings
+    return runToCompletion(journal.eventsInSteps()).at(-1).facts.changedSettings
   }
   start(2 ** 28, {})
   if (!isRecorded) {
@@ -225,7 +228,7 @@ test('an unreachable peer is reported once, and its return reports the duration'
   events.onPeerDown(2)
   await clock.run(3000)
   events.peerReachable(2)
-  const [, lost, ...later] = journal.events()
+  const [, lost, ...later] = runToCompletion(journal.eventsInSteps())
   expect(later).toMatchObject([
     { kind: 'peer.unreachable', cause: lost.id },
     { kind: 'peer.back', cause: lost.id, facts: { awayMs: 3000 } },
@@ -241,7 +244,7 @@ test('a process pause is reported', () => {
     following,
   )
   for (nowMs of [1200, 9200]) look()
-  expect(journal.events().slice(1)).toMatchObject([
+  expect(runToCompletion(journal.eventsInSteps()).slice(1)).toMatchObject([
     { kind: 'node.paused', cost: { pauseMs: 7200 } },
   ])
 })
@@ -253,8 +256,7 @@ test("a leader's snapshot leaves a gap, and the node's own does not if its journ
   events.snapshotLoaded({ fromOffset: 0, toOffset: 30, isLocal: true })
   events.snapshotLoaded({ fromOffset: 0, toOffset: 90, isLocal: false })
   expect(
-    journal
-      .events()
+    runToCompletion(journal.eventsInSteps())
       .filter(({ node }) => node === 1)
       .map(({ facts }) => facts),
   ).toEqual([
@@ -274,7 +276,7 @@ test('a filling disk is reported each time free space halves, with the time left
   events.stateChanged('full', sizes(99))
   events.stateChanged('hasRoom', sizes(150))
   events.onSpaceChecked(sizes(150))
-  const all = journal.events()
+  const all = runToCompletion(journal.eventsInSteps())
   expect(kindsOf(journal)).toEqual(['disk.low', 'disk.low', 'disk.full', 'disk.freed'])
   expect(all.slice(1).map(({ cause }) => cause)).toEqual(all.slice(0, -1).map(({ id }) => id))
   expect(all[1].facts.fullInMs).toBe(1485)
@@ -287,7 +289,7 @@ test('a slow disk is reported without its path, and so is its recovery', async (
   await clock.run(3000)
   watch.end(work)
   await clock.run(12_000)
-  const [slow, recovered] = journal.events()
+  const [slow, recovered] = runToCompletion(journal.eventsInSteps())
   expect(slow.facts).toEqual({ doing: 'append', waitMs: 1000 })
   expect(recovered).toMatchObject({
     kind: 'disk.recovered',

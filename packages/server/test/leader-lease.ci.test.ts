@@ -1,3 +1,4 @@
+import { runToCompletion } from '@trimaran/common'
 import { apis, errorCodes } from '@trimaran/protocol'
 import { describe, expect, test } from 'vitest'
 import { TestClient } from '@trimaran/test-support/broker/client'
@@ -403,10 +404,7 @@ test('distant followers do not count as slow, so their leader keeps its fast fai
   await nodes.run(2000)
   await load(12_000)
   expect(
-    nodes.running
-      .get(leader)
-      .journal.events()
-      .map(({ kind }) => kind),
+    runToCompletion(nodes.running.get(leader).journal.eventsInSteps()).map(({ kind }) => kind),
   ).not.toContain('replica.slow')
   nodes.kill(leader)
   await nodes.run(1000)

@@ -46,7 +46,8 @@ class Cluster extends BadDisks {
   }
 
   dir = number => this.machine(1).secondaryLogDirs[number - 2]
-  events = () => [...this.running.values()].flatMap(node => node.journal.events())
+  events = () =>
+    [...this.running.values()].flatMap(node => runToCompletion(node.journal.eventsInSteps()))
   metrics = () => this.node(1).metrics.prometheusText()
   write = () => void this.client(1).produce('orders', 0, 'value', this.clock.wallMs())
   move = path => this.node(1).broker.replicas.logDirs().requestMove('orders', 0, path)

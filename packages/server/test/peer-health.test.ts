@@ -1,3 +1,4 @@
+import { runToCompletion } from '@trimaran/common'
 import { SimClock } from '@trimaran/common/testing/sim-clock'
 import { buildIncidents } from '@trimaran/diagnostics/incidents'
 import { expect, test } from 'vitest'
@@ -34,7 +35,10 @@ test.for([
   events.onPeerDown(2, true)
   quality.incarnationId = incarnationId
   events.peerReachable(2)
-  expect(journal.events().at(-1)).toMatchObject({ kind: 'peer.back', facts: { isSameProcess } })
+  expect(runToCompletion(journal.eventsInSteps()).at(-1)).toMatchObject({
+    kind: 'peer.back',
+    facts: { isSameProcess },
+  })
 })
 
 test('a refused connection after a keepalive timeout continues the same incident', () => {
@@ -42,7 +46,9 @@ test('a refused connection after a keepalive timeout continues the same incident
   events.onPeerDown(2, false)
   events.onPeerDown(2, true)
   events.peerReachable(2)
-  expect(buildIncidents(journal.events().slice(1))).toMatchObject([{ isOngoing: false }])
+  expect(buildIncidents(runToCompletion(journal.eventsInSteps()).slice(1))).toMatchObject([
+    { isOngoing: false },
+  ])
 })
 
 test('an open but unresponsive link is reported after five seconds, until it recovers', async () => {
@@ -53,7 +59,7 @@ test('an open but unresponsive link is reported after five seconds, until it rec
   await clock.run(2000)
   Object.assign(link, { state: 'connected', outageMs: 0 })
   await clock.run(2000)
-  expect(journal.events().slice(1)).toMatchObject([
+  expect(runToCompletion(journal.eventsInSteps()).slice(1)).toMatchObject([
     { kind: 'peer.unreachable', facts: { address: '[fd00::2]:9093', isUnfenced: true } },
     { kind: 'peer.back', facts: { isSameProcess: true } },
   ])

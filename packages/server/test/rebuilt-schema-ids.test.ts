@@ -1,10 +1,10 @@
 import {
-  decodeSnapshot,
   emptyImage,
   encodeRecords,
   recoverySchemaIdMargin,
   snapshotRecords,
 } from '@trimaran/metadata'
+import { decodeSnapshot } from '@trimaran/test-support/metadata/snapshots'
 import { errorCodes } from '@trimaran/protocol'
 import { TestCluster, uuid } from '@trimaran/test-support/controller/harness'
 import { expect, test } from 'vitest'

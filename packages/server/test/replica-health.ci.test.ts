@@ -1,8 +1,9 @@
 /** Repeated faults, and faults on several replicas of one partition. */
+import { runToCompletion } from '@trimaran/common'
 import { evaluateRunningCluster } from '@trimaran/diagnostics/verdict'
 import { apis, errorCodes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
-import { healthEvents } from '../src/health/health-events.ts'
+import { selectHealthEvents } from '../src/health/health-events.ts'
 import { snapshotOfStatuses } from '../src/health/status-snapshot.ts'
 import { BadDisks, recordCount } from './support/bad-disks.ts'
 
@@ -225,7 +226,9 @@ test('the verdict points to a quarantined log that may have the last intact copy
   const observed = nodes.ids.map(id => ({ id, status: nodes.status(id), hasJournal: true }))
   const verdict = evaluateRunningCluster(
     snapshotOfStatuses(observed, nodes.clock.wallMs()),
-    nodes.ids.flatMap(id => healthEvents(nodes.node(id).journal)),
+    nodes.ids.flatMap(id =>
+      runToCompletion(selectHealthEvents(runToCompletion(nodes.node(id).journal.eventsInSteps()))),
+    ),
   )
   expect(verdict.conditions.find(({ rule }) => rule === 'corrupt').severity).toBe('bad')
   const advice = verdict.remedies.map(({ text }) => text).join()

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { setImmediate as nextTurn } from 'node:timers/promises'
-import { randomUuid } from '@trimaran/common'
+import { randomUuid, runToCompletion } from '@trimaran/common'
 import { SimDisk } from '@trimaran/log/testing'
 import { expect, test } from 'vitest'
 import { TestClient } from '@trimaran/test-support/broker/client'
@@ -87,7 +87,7 @@ test('a follower that stays slow is journaled, and a brief delay is not', async 
       await round([0])
       await nodes.run(1000)
     }
-    const events = nodes.running.get(1).journal.events()
+    const events = runToCompletion(nodes.running.get(1).journal.eventsInSteps())
     return events.filter(({ kind }) => /^replica\.(slow|recovered)/.test(kind))
   }
   expect([await reportsAfter(100, 8), await reportsAfter(0, 8)]).toEqual([[], []])

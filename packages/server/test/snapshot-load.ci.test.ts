@@ -1,12 +1,7 @@
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { concatBytes, runToCompletion } from '@trimaran/common'
-import {
-  Delta,
-  decodeSnapshot,
-  emptyImage,
-  encodeRecords,
-  encodeSnapshot,
-} from '@trimaran/metadata'
+import { Delta, emptyImage, encodeRecords } from '@trimaran/metadata'
+import { decodeSnapshot, encodeSnapshot } from '@trimaran/test-support/metadata/snapshots'
 import { apis, encodeRequest } from '@trimaran/protocol'
 import { findAllReplicas } from '../../replication/src/replica-changes.ts'
 import { loadConfig } from '../../config/src/server-config.ts'

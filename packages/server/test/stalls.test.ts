@@ -1,7 +1,7 @@
-import { schedulerOf } from '@trimaran/common'
+import { runToCompletion, schedulerOf } from '@trimaran/common'
 import { MetricsRegistry } from '@trimaran/common/metrics'
 import { expect, test } from 'vitest'
-import { healthEvents } from '../src/health/health-events.ts'
+import { selectHealthEvents } from '../src/health/health-events.ts'
 import { Journal } from '../src/journal/journal.ts'
 import { FailStop } from '../src/node/fail-stop.ts'
 import { StallDetector } from '../src/stalls/stall-detector.ts'
@@ -173,10 +173,14 @@ test('every stall is counted, but frequent short ones neither flood the journal 
   idle(3_600_000)
   report('Api0', 31)
   const recorded = [...Array(10).fill(30), 150, 400, 2000, 31]
-  expect(journal.events().map(({ facts }) => facts.durationMs)).toEqual(recorded)
+  expect(runToCompletion(journal.eventsInSteps()).map(({ facts }) => facts.durationMs)).toEqual(
+    recorded,
+  )
   expect(logged).toMatchObject(recorded.map(durationMs => ({ durationMs, clientId: 'ui' })))
   expect(metrics.prometheusText()).toMatch(/^trimaran_eventloop_stalls_total.*"Api29".* 100$/m)
-  expect(healthEvents(journal).map(({ facts }) => facts)).toEqual([
-    { reason: 'job', job: 'Metadata', durationMs: 2000 },
-  ])
+  expect(
+    runToCompletion(selectHealthEvents(runToCompletion(journal.eventsInSteps()))).map(
+      ({ facts }) => facts,
+    ),
+  ).toEqual([{ reason: 'job', job: 'Metadata', durationMs: 2000 }])
 })

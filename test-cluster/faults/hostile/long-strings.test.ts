@@ -1,5 +1,6 @@
 import { once } from 'node:events'
 import { connect } from 'node:net'
+import { runToCompletion } from '@trimaran/common'
 import { apis, encodeRequest, errorCodes, inVersions } from '@trimaran/protocol'
 import { clientOf, start } from '@trimaran/test-support/testkit/clusters'
 import { expect, test } from 'vitest'
@@ -69,9 +70,7 @@ test.for([
       await send(port, frame)
     }
     expect(
-      cluster
-        .node(1)
-        .journal.events()
+      runToCompletion(cluster.node(1).journal.eventsInSteps())
         .filter(({ kind }) => kind === 'node.internalError')
         .map(({ facts }) => facts),
     ).toEqual([])

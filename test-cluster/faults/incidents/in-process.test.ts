@@ -1,4 +1,5 @@
 /** Incidents that in-process nodes can reproduce. Their journals are stored on a real disk. */
+import { runToCompletion } from '@trimaran/common'
 import { diagnoseAndConfirm } from '@trimaran/admin/diagnosis'
 import { errorCodes } from '@trimaran/protocol'
 import { expect, test, vi } from 'vitest'
@@ -62,7 +63,7 @@ test('a node that starts while it is isolated, and whose peers are idle', async 
   await cluster.restart(first)
   await cluster.clock.advance(15_000)
   // An in-process node serves no clients before it has joined, so its journal is read directly.
-  const extraEvents = cluster.node(first).journal.events()
+  const extraEvents = runToCompletion(cluster.node(first).journal.eventsInSteps())
   const { history } = await diagnoseAndConfirm(client, { extraEvents })
   const outages = history.conditions.active.filter(({ kind }) => kind === 'nodeDown')
   expect(outages).toMatchObject([{ node: first, event: { facts: { how: 'cutOff' } } }])

@@ -7,7 +7,7 @@ import { runToCompletion } from '@trimaran/common'
 import { SeriesLimit } from '@trimaran/common/metrics'
 import { readPrometheusText } from '@trimaran/common/testing/prometheus-text'
 import { ruleNames } from '@trimaran/diagnostics/findings'
-import { healthEvents } from '@trimaran/server/health/health-events'
+import { selectHealthEvents } from '@trimaran/server/health/health-events'
 import { healthMetrics } from '@trimaran/server/health/health-metrics'
 import { serveHttp } from '@trimaran/server/http/http-server'
 import { expect, onTestFinished, test, vi } from 'vitest'
@@ -207,8 +207,10 @@ test('missing permissions make the verdict unknown, fail --check, and reveal no 
   const cluster = await start({ nodes: 1, security: { protocol: 'SASL_PLAINTEXT', users } })
   await cluster.createTopic({ name: 'payroll' })
   const { broker, journal } = cluster.node(1)
-  expect(JSON.stringify(journal.events())).toContain('User:')
-  expect(JSON.stringify(healthEvents(journal))).not.toContain('User:')
+  expect(JSON.stringify(runToCompletion(journal.eventsInSteps()))).toContain('User:')
+  expect(
+    JSON.stringify(runToCompletion(selectHealthEvents(runToCompletion(journal.eventsInSteps())))),
+  ).not.toContain('User:')
   vi.spyOn(broker.replicas, 'incompleteReplicas').mockReturnValue([
     { topicName: 'payroll', partition: 0 },
   ])

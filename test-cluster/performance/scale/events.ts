@@ -1,5 +1,6 @@
 import { assert } from '@trimaran/common'
-import { encodeSnapshot, type Image } from '@trimaran/metadata'
+import type { Image } from '@trimaran/metadata'
+import { encodeSnapshot } from '@trimaran/test-support/metadata/snapshots'
 import { splitIntoChunks, LargeCluster } from './large-cluster.ts'
 
 export interface Size {

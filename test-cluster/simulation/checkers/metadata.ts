@@ -1,5 +1,6 @@
 import type { NodeId, Offset } from '@trimaran/common'
-import { encodeSnapshot, isBrokerActive } from '@trimaran/metadata'
+import { isBrokerActive } from '@trimaran/metadata'
+import { encodeSnapshot } from '@trimaran/test-support/metadata/snapshots'
 import type { Image, PartitionImage, TopicImage } from '@trimaran/metadata'
 import { effectiveMinIsr } from '@trimaran/metadata/min-isr'
 import type { NodeView } from './cluster-view.ts'

@@ -1,7 +1,7 @@
-import type { Offset } from '@trimaran/common'
+import { type Offset, runToCompletion } from '@trimaran/common'
 import { evaluateRunningCluster } from '@trimaran/diagnostics/verdict'
 import type { Image, PartitionImage } from '@trimaran/metadata'
-import { healthEvents } from '@trimaran/server/health/health-events'
+import { selectHealthEvents } from '@trimaran/server/health/health-events'
 import { snapshotOfStatuses } from '@trimaran/server/health/status-snapshot'
 import type { NodeView, ReplicaView } from '../checkers/cluster-view.ts'
 import type { CommittedLog } from '../checkers/committed-log.ts'
@@ -106,7 +106,9 @@ export class HealthChecker {
     )
     const { status } = evaluateRunningCluster(
       snapshot,
-      responding.flatMap(({ journal }) => healthEvents(journal)),
+      responding.flatMap(({ journal }) =>
+        runToCompletion(selectHealthEvents(runToCompletion(journal.eventsInSteps()))),
+      ),
     )
     if (status === 'healthy') violated(invariant, `the verdict is healthy, but ${problem}`)
   }

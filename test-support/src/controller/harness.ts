@@ -1,4 +1,11 @@
-import { assert, type ClusterEvent, must, Prng, type QuorumChange } from '@trimaran/common'
+import {
+  assert,
+  type ClusterEvent,
+  must,
+  Prng,
+  type QuorumChange,
+  runToCompletion,
+} from '@trimaran/common'
 import { errorCodes } from '@trimaran/common/error-codes'
 import { SimClock } from '@trimaran/common/testing/sim-clock'
 import { Controller, type ControllerConfig, type MetadataLog } from '@trimaran/controller'
@@ -153,7 +160,7 @@ export class TestCluster {
   load(): void {
     const { endOffset } = this.image
     const fresh = this.log.entries.filter(entry => entry.offset >= endOffset)
-    this.loader.committed(fresh, Math.max(endOffset, this.log.nextOffset))
+    runToCompletion(this.loader.applyInSteps(fresh, Math.max(endOffset, this.log.nextOffset)))
   }
 
   commit(): void {

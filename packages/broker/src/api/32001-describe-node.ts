@@ -69,9 +69,7 @@ export const describeNode = handler({
 
 function* visibleNodeDetails(request: Request, context: AdminContext): Steps<Response['node']> {
   const { inspection } = context
-  const { replicaProblems = [], ...details } = inspection.nodeDetailsInSteps
-    ? yield* inspection.nodeDetailsInSteps()
-    : { ...inspection.nodeDetails(), tier: inspection.tier()?.status() }
+  const { replicaProblems = [], ...details } = yield* inspection.nodeDetailsInSteps()
   const isVisible = (topic: string): boolean => context.caller.isAllowed('describe', 'topic', topic)
   const visible = replicaProblems
     .filter(({ topic }) => isVisible(topic))

@@ -1,5 +1,5 @@
 /** DescribeClientQuotas v0–1: returns the quotas whose entities match a filter (KIP-546). */
-import { mapInSteps } from '@trimaran/common'
+import { mapInSteps, runToCompletion } from '@trimaran/common'
 import {
   sortQuotaComponents,
   toQuotaComponents,
@@ -8,7 +8,7 @@ import {
 } from '@trimaran/metadata'
 import { apis, errorCodes, type RequestOf } from '@trimaran/protocol'
 import { requireClusterAccess } from '../access/rules.ts'
-import { findDuplicates } from '../dispatch/duplicates.ts'
+import { findDuplicateKeys } from '../dispatch/duplicates.ts'
 import type { AdminContext } from '../dispatch/context.ts'
 import { handler } from '../dispatch/handler.ts'
 
@@ -61,7 +61,7 @@ function validateFilter(components: readonly Component[]): CallOutcome | null {
     }
   }
   const types = components.map(({ entityType }) => entityType)
-  const [duplicateType] = findDuplicates(types)
+  const [duplicateType] = runToCompletion(findDuplicateKeys(types, type => type))
   if (duplicateType !== undefined)
     return invalid(`Entity type ${duplicateType} cannot appear more than once in the filter.`)
   if (types.length === 1 || !types.includes('ip')) return null

@@ -12,8 +12,7 @@ export type NodeDetails = NonNullable<ResponseOf<typeof privateApis.describeNode
 
 /** The node-wide state that DescribeNode reads, on both broker and controller listeners. */
 export interface Inspection {
-  nodeDetails(): NodeDetails
-  nodeDetailsInSteps?(): Steps<NodeDetails & { readonly tier: TierStatus | null }>
+  nodeDetailsInSteps(): Steps<NodeDetails & { readonly tier: TierStatus | null }>
   /** See `isIsolated` in the DescribeNode response. */
   isIsolated?(): boolean
   connections(): Iterable<OpenConnection>

@@ -1,13 +1,9 @@
-import { runToCompletion, type Steps } from '@trimaran/common'
+import type { Steps } from '@trimaran/common'
 
 /**
- * Returns the items that occur more than once. Kafka rejects these and serves the rest of the
- * request.
+ * Returns the keys that occur more than once, with one step per item. Kafka rejects these items and
+ * serves the rest of the request.
  */
-export const findDuplicates = <T>(items: Iterable<T>): ReadonlySet<T> =>
-  runToCompletion(findDuplicateKeys(items, item => item))
-
-/** Like `findDuplicates`, for the items' keys and with one step per item. */
 export function* findDuplicateKeys<Item, Key>(
   items: Iterable<Item>,
   keyOf: (item: Item) => Key,

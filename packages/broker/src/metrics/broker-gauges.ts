@@ -1,3 +1,4 @@
+import { type Steps } from '@trimaran/common'
 import { bean, type MetricsRegistry, type Scan, scannedGauge } from '@trimaran/common/metrics'
 import type { GroupCoordinator } from '@trimaran/coordinator'
 import type { StrayStatus, ReplicationStatus } from '@trimaran/replication'
@@ -17,7 +18,8 @@ const stateNumbers: Readonly<Record<LifecycleState, number>> = {
 
 type StatusField = keyof ReplicationStatus
 type IsrCounter = 'isrShrinks' | 'isrExpands' | 'failedIsrUpdates'
-type GroupStatus = ReturnType<GroupCoordinator['status']>
+type GroupStatus =
+  ReturnType<GroupCoordinator['statusInSteps']> extends Steps<infer Status> ? Status : never
 
 const groupStates = [
   'PreparingRebalance',

@@ -4,7 +4,6 @@ import {
   type EmitEvent,
   must,
   TimerQueue,
-  runToCompletion,
   schedulerOf,
   type Steps,
 } from '@trimaran/common'
@@ -196,10 +195,6 @@ export class ShareLeader {
 
   deadLetterStalls(): DeadLetterStall[] {
     return this.#deadLetters?.stalls() ?? []
-  }
-
-  status(): ShareStatus {
-    return runToCompletion(this.statusInSteps())
   }
 
   *statusInSteps(): Steps<ShareStatus> {

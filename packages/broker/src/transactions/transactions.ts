@@ -1,4 +1,4 @@
-import { noLeader, type EmitEvent, runToCompletion, type Steps } from '@trimaran/common'
+import { noLeader, type EmitEvent, type Steps } from '@trimaran/common'
 import type { BrokerEpoch, BrokerId, Clock, LogEvent } from '@trimaran/common'
 import {
   TransactionCoordinator,
@@ -103,10 +103,6 @@ export class Transactions {
       producerIdExpirationMs: () => producerIdExpirationMs(options.image(), config, options.nodeId),
     })
     this.#log.reportLeadershipTo(this.coordinator)
-  }
-
-  status(): TransactionStatus {
-    return runToCompletion(this.statusInSteps())
   }
 
   *statusInSteps(): Steps<TransactionStatus> {

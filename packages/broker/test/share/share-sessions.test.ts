@@ -1,4 +1,4 @@
-import { uuidFromBytes } from '@trimaran/common'
+import { runToCompletion, uuidFromBytes } from '@trimaran/common'
 import { standardAuthorizer } from '@trimaran/metadata'
 import {
   aclOperations,
@@ -66,7 +66,7 @@ describe('sessions', () => {
   ])('%j is an invalid request, and opens no session', async request => {
     const share = await shareCluster()
     expect((await share.member('a').fetch(request)).errorCode).toBe(INVALID_REQUEST)
-    expect(share.cluster.broker(1).shares.status().sessions).toBe(0)
+    expect(runToCompletion(share.cluster.broker(1).shares.statusInSteps()).sessions).toBe(0)
   })
 
   test('only the close of its newest connection frees the locks of a member (KAFKA-19950)', async () => {
@@ -157,7 +157,7 @@ describe('sessions', () => {
     expect((await a.fetch({ topics: [{ topicId: share.topic.id, partitions }] })).errorCode).toBe(
       SHARE_SESSION_LIMIT_REACHED,
     )
-    expect(share.cluster.broker(1).shares.status()).toMatchObject({
+    expect(runToCompletion(share.cluster.broker(1).shares.statusInSteps())).toMatchObject({
       sessions: 0,
       sessionPartitions: 0,
     })
@@ -225,7 +225,7 @@ describe('limits of a client', () => {
     a.client.connection.recordRoom = reservation
     const delayed = a.send({ ...one, maxWaitMs: 60_000 })
     await share.cluster.clock.run(2200)
-    expect(share.cluster.broker(1).shares.status()).toMatchObject({
+    expect(runToCompletion(share.cluster.broker(1).shares.statusInSteps())).toMatchObject({
       lockedRecords: 0,
       delayedFetches: 1,
     })

@@ -1,3 +1,4 @@
+import { runToCompletion } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import { batchOf } from '@trimaran/test-support/broker/test-cluster'
 import { expect, test, vi } from 'vitest'
@@ -128,7 +129,11 @@ test('a member that leaves at any step retains no partition and no lock', async 
       },
     )
     expect(value ?? error).toBeDefined()
-    expect(shares.status()).toMatchObject({ sessions: 0, sessionPartitions: 0, lockedRecords: 0 })
+    expect(runToCompletion(shares.statusInSteps())).toMatchObject({
+      sessions: 0,
+      sessionPartitions: 0,
+      lockedRecords: 0,
+    })
     expect(sharePartitions()).toEqual([])
     expect(read).not.toHaveBeenCalled()
   })
@@ -150,7 +155,10 @@ test('a member that returns at any step of its closing keeps its new locks', asy
       },
     )
     expect(rangesOf(await response)).toEqual([[offset, offset, 2]])
-    expect([shares.status().lockedRecords, sharePartitions().length]).toEqual([1, 3])
+    expect([
+      runToCompletion(shares.statusInSteps()).lockedRecords,
+      sharePartitions().length,
+    ]).toEqual([1, 3])
     await share.wait(accept(share, returned, await response))
     await leave(returned)
   })
@@ -167,12 +175,12 @@ test('a session that is reopened at any step has only its new partitions', async
     const { value } = await interleave(
       () => old.send(longPoll),
       () => {
-        isOpen = shares.status().sessions === 1
+        isOpen = runToCompletion(shares.statusInSteps()).sessions === 1
         if (isOpen) void reopened.send({ ...longPoll, topics: [{ topicId: topic.id, partitions }] })
       },
     )
     if (isOpen) codes.add(value.errorCode)
-    expect(shares.status().sessionPartitions).toBe(isOpen ? 1 : 3)
+    expect(runToCompletion(shares.statusInSteps()).sessionPartitions).toBe(isOpen ? 1 : 3)
     expect(sharePartitions().map(({ waiters }) => waiters.size)).toEqual(isOpen ? [1] : [1, 1, 1])
     await leave(old, reopened)
   })

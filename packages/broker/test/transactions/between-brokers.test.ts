@@ -1,3 +1,4 @@
+import { runToCompletion } from '@trimaran/common'
 import { consumerOffsetsTopic, transactionStateTopic } from '@trimaran/metadata'
 import { apis, errorCodes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
@@ -95,7 +96,10 @@ test('the next coordinator completes what the last one has decided', async () =>
   await cluster.clock.run(3000)
   expect(described(cluster, 'stuck', 2).transactionState).toBe('CompleteCommit')
   expect(hosted(1).lastStableOffset).toBe(hosted(1).logEndOffset)
-  expect(cluster.broker(1).transactions.status()).toMatchObject({ ids: 0, pendingMarkerCount: 0 })
+  expect(runToCompletion(cluster.broker(1).transactions.statusInSteps())).toMatchObject({
+    ids: 0,
+    pendingMarkerCount: 0,
+  })
 })
 
 test('a marker is not appended if its call was overtaken, or was meant for another leader epoch', async () => {

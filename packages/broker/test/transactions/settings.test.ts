@@ -1,3 +1,4 @@
+import { runToCompletion } from '@trimaran/common'
 import { transactionStateTopic } from '@trimaran/metadata'
 import { apis, errorCodes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
@@ -77,7 +78,10 @@ test('the keys for timeouts, expiry and the first epoch reach the coordinator', 
   await producer.write(0)
   const stateAfter = async (ms: number) => {
     await cluster.clock.run(ms)
-    return { ids: cluster.broker(1).transactions.status().ids, stable: hosted(0).lastStableOffset }
+    return {
+      ids: runToCompletion(cluster.broker(1).transactions.statusInSteps()).ids,
+      stable: hosted(0).lastStableOffset,
+    }
   }
   expect(await stateAfter(59_000)).toEqual({ ids: 1, stable: 0 })
   expect(await stateAfter(2000)).toEqual({ ids: 1, stable: 2 })

@@ -1,3 +1,4 @@
+import { runToCompletion } from '@trimaran/common'
 import { transactionStateTopic } from '@trimaran/metadata'
 import { apis, errorCodes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
@@ -33,12 +34,18 @@ test('without verification a transaction can hang: a gauge shows it, and an abor
   expect(await responseOf(cluster, producer.send(0, 9))).toBe(errorCodes.NONE)
   const { transactions } = cluster.broker(2)
   await cluster.clock.run(350_000)
-  expect(transactions.status().idleMaxMs).toBeGreaterThan(340_000)
-  expect(transactions.status().latePartitions).toBe(0)
+  expect(runToCompletion(transactions.statusInSteps()).idleMaxMs).toBeGreaterThan(340_000)
+  expect(runToCompletion(transactions.statusInSteps()).latePartitions).toBe(0)
   await cluster.clock.run(20_000)
-  expect([transactions.status().latePartitions, hosted(0).lastStableOffset]).toEqual([1, 0])
+  expect([
+    runToCompletion(transactions.statusInSteps()).latePartitions,
+    hosted(0).lastStableOffset,
+  ]).toEqual([1, 0])
   expect(await abort(cluster, producer.identity)).toEqual([errorCodes.NONE])
-  expect([transactions.status().latePartitions, hosted(0).lastStableOffset]).toEqual([0, 2])
+  expect([
+    runToCompletion(transactions.statusInSteps()).latePartitions,
+    hosted(0).lastStableOffset,
+  ]).toEqual([0, 2])
   expect(cluster.events.at(-1)).toMatchObject({
     phrase: 'transaction marker written by a client',
     fields: { topic: 'orders', partition: 0, clientId: 'test' },

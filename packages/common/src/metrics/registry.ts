@@ -10,7 +10,7 @@ import { Counter, readMetricValue } from './families.ts'
 import type { Family, MetricKind, MetricLabels, MetricName, Series } from './families.ts'
 import { collectText, labelText, writeFamilies } from './prometheus-text.ts'
 import { Meter, DecayingHistogram } from './rates.ts'
-import { runToCompletion, type Steps, scanInSteps } from '../scheduling/steps.ts'
+import { type Steps, scanInSteps } from '../scheduling/steps.ts'
 import { itemSeriesMax } from './series-limit.ts'
 
 /** Limits cardinality, because label values may come from clients. */
@@ -90,10 +90,6 @@ export class MetricsRegistry {
    * Updates the rates of all counters and the recent quantiles of all histograms. The node calls
    * this every few seconds, so that counting itself stays cheap.
    */
-  sample(nowMs: number): void {
-    runToCompletion(this.sampleInSteps(() => nowMs))
-  }
-
   *sampleInSteps(monotonicMs: () => number): Steps {
     const sinceMs = this.#sampledAtMs ?? monotonicMs()
     this.#sampledAtMs = monotonicMs()

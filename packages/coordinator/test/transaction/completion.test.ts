@@ -1,3 +1,4 @@
+import { runToCompletion } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
 import { adding, ending, granted, identity, initializing, ongoing } from './transaction-world.ts'
@@ -30,7 +31,7 @@ test('a commit responds before its markers are written, and completes after the 
     transactionState: 'PrepareCommit',
     topics: [{ topic: 'orders', partitions: [1] }],
   })
-  expect(world.coordinator.counts()).toEqual({
+  expect(runToCompletion(world.coordinator.countsInSteps())).toEqual({
     ids: 1,
     ongoing: 0,
     completing: 1,
@@ -44,7 +45,7 @@ test('a commit responds before its markers are written, and completes after the 
   world.marker(1).respond()
   await world.clock.run(5)
   expect(world.written()).toEqual(['Empty', 'Ongoing', 'PrepareCommit', 'CompleteCommit'])
-  expect(world.coordinator.counts().completing).toBe(0)
+  expect(runToCompletion(world.coordinator.countsInSteps()).completing).toBe(0)
   expect(world.coordinator.describeOpen()).toEqual([])
 })
 

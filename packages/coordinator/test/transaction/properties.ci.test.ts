@@ -1,4 +1,4 @@
-import { must, Prng } from '@trimaran/common'
+import { must, Prng, runToCompletion } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
 import type { ProducerIdResponse, ProducerIdAndEpoch } from '../../src/index.ts'
@@ -115,7 +115,7 @@ test('under faults an identity has one owner, a transaction one outcome, and eac
       ambiguous: [...contest.owners, ...contest.outcomes].filter(([, set]) => set.size > 1),
       unmarked: [...contest.added].filter(each => !contest.marked.has(each)),
       illegal: values.filter((value, at) => !isValidTransition(values[at - 1] ?? null, value)),
-      ...world.coordinator.counts(),
+      ...runToCompletion(world.coordinator.countsInSteps()),
     }).toMatchObject({ seed, ambiguous: [], unmarked: [], illegal: [], ongoing: 0, completing: 0 })
     const described = world.coordinator.describe('t')
     world.log.batches = world.log.batches.slice(-1)

@@ -1,4 +1,4 @@
-import { must, Prng } from '@trimaran/common'
+import { must, Prng, runToCompletion } from '@trimaran/common'
 import {
   decodeTransactionLogValue,
   encodeBatch,
@@ -80,7 +80,7 @@ test('a load gets past a gap, a stray tombstone and an unknown key, and reads ve
     { key: bytesOf('0009'), value },
     { key, value: old },
   ])
-  expect(world.coordinator.counts()).toMatchObject({ ids: 2, ongoing: 1 })
+  expect(runToCompletion(world.coordinator.countsInSteps())).toMatchObject({ ids: 2, ongoing: 1 })
 })
 
 test('a partition with an unknown state serves nothing, so that no id starts from scratch', async () => {

@@ -1,3 +1,4 @@
+import { runToCompletion } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
 import {
@@ -52,7 +53,7 @@ test.each([
     world.clock.wallShiftMs = shiftMs
     if (failsOver) await world.elect(1)
     await world.clock.run(abortMs - 30_001)
-    expect(world.coordinator.counts().ongoing).toBe(1)
+    expect(runToCompletion(world.coordinator.countsInSteps()).ongoing).toBe(1)
     await world.clock.run(1)
     world.clock.wallShiftMs -= hourMs
     await world.clock.run(5)
@@ -97,5 +98,5 @@ test('many ids expire in bounded batches, at the next check if the log rejects t
       .slice(2100)
       .map(batch => batch.length),
   ).toEqual([1000, 1000, 100])
-  expect(world.coordinator.counts().ids).toBe(0)
+  expect(runToCompletion(world.coordinator.countsInSteps()).ids).toBe(0)
 })

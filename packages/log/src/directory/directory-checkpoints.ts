@@ -212,10 +212,6 @@ export class DirectoryCheckpoints {
     return this.#highWatermarks.writeInSteps()
   }
 
-  writeOffsets(logs: Iterable<PartitionLog>): void {
-    runToCompletion(this.writeOffsetsInSteps(logs))
-  }
-
   /** `logs` must be a live iterator, which skips a log that is removed between two steps. */
   *writeOffsetsInSteps(logs: Iterable<PartitionLog>): Steps {
     yield* scanInSteps(logs, log => {
@@ -271,7 +267,7 @@ export class DirectoryCheckpoints {
       recoveryPoint > log.recoveryPoint ||
       firstDirtyOffset > log.firstDirtyOffset ||
       logStartOffset > log.logStartOffset
-    if (isCheckpointAhead) this.writeOffsets(logs)
+    if (isCheckpointAhead) runToCompletion(this.writeOffsetsInSteps(logs))
   }
 
   /**

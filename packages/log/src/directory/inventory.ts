@@ -80,7 +80,7 @@ export class Inventory {
     this.#appendedLogs.clear()
     this.#logs.clear()
     for (const log of [...this.#possiblyWritten, ...logs]) this.#logs.set(toInventoryKey(log), log)
-    this.#rewrite()
+    runToCompletion(this.#rewriteInSteps())
   }
 
   /**
@@ -99,7 +99,7 @@ export class Inventory {
     this.#possiblyWritten = []
     if (this.#tracksFirstWrites) return
     this.#tracksFirstWrites = true
-    this.#rewrite()
+    runToCompletion(this.#rewriteInSteps())
   }
 
   isKnownEmpty(log: PartitionLogView): boolean {
@@ -254,7 +254,7 @@ export class Inventory {
 
   #append(lines: readonly string[], { isSynced = false } = {}): void {
     const sizeBytes = this.#sizeBytes
-    if (sizeBytes === null) return this.#rewrite()
+    if (sizeBytes === null) return runToCompletion(this.#rewriteInSteps())
     const block = formatBlock(lines)
     const file = this.#context.disk.open(this.#path, { sizeBytes })
     try {
@@ -266,10 +266,6 @@ export class Inventory {
     this.#sizeBytes = sizeBytes + block.length
     if (this.#laterBlocks !== null) this.#laterBlocks.push(block)
     else if (sizeBytes > this.#sizeBytesMax) this.#startJob(this.#rewriteInSteps())
-  }
-
-  #rewrite(): void {
-    runToCompletion(this.#rewriteInSteps())
   }
 
   /** Writes the list as of the first step, followed by the changes since then. */

@@ -1,6 +1,7 @@
 import {
   assert,
   type BrokerEpoch,
+  runToCompletion,
   TopicPartitionMap,
   ClusterError,
   type DiskCapacity,
@@ -423,7 +424,7 @@ export class LogDirectory {
     this.#inventory.beforeFirstWrite(log, log.directory)
     this.#inventory.raiseEndOffset(log, log.writtenEndOffset)
     this.#checkpoints.writeHighWatermark({ topicName, partition, offset: highWatermark })
-    this.#checkpoints.writeOffsets([log])
+    runToCompletion(this.#checkpoints.writeOffsetsInSteps([log]))
   }
 
   #add(log: LogDescriptor, open: ((owner: PartitionLogView) => LogState) | null): PartitionLog {
@@ -494,7 +495,9 @@ export class LogDirectory {
 
   /** Writes the recovery point, log start offset and cleaner checkpoints, if they have changed. */
   checkpointRecoveryPoints(): void {
-    this.#failOnError(this.directory, () => this.#checkpoints.writeOffsets(this.#logs.values()))
+    this.#failOnError(this.directory, () =>
+      runToCompletion(this.#checkpoints.writeOffsetsInSteps(this.#logs.values())),
+    )
   }
 
   checkpointRecoveryPointsInSteps(): Steps {

@@ -1,4 +1,4 @@
-import { runToCompletion, type Steps } from '@trimaran/common'
+import type { Steps } from '@trimaran/common'
 import { Delta } from './delta.ts'
 import { configKey } from './image.ts'
 import type { Image, ImageMap, TopicImage } from './image-types.ts'
@@ -40,12 +40,8 @@ function* changedPartitions(before: TopicImage | undefined, after: TopicImage): 
 
 /**
  * Computes the delta between two unrelated images, for example after loading a snapshot. Anything
- * missing from the second counts as removed.
+ * missing from the second counts as removed. It takes one step per partition or map entry.
  */
-export const deltaBetween = (from: Image, to: Image): Delta =>
-  runToCompletion(deltaBetweenInSteps(from, to))
-
-/** Works like `deltaBetween`, with one step per partition or map entry. */
 export function* deltaBetweenInSteps(from: Image, to: Image): Steps<Delta> {
   const topics = new Set<string>()
   const partitions = new Map<string, Set<number>>()

@@ -1,4 +1,4 @@
-import { assert, must, partitionKey, runToCompletion } from '@trimaran/common'
+import { assert, must, partitionKey } from '@trimaran/common'
 import type { BrokerId, Offset, Steps, TopicId } from '@trimaran/common'
 import { brokerMayCompact, isCompactingPolicy, mayCompactByDefault } from '../compaction-history.ts'
 import { computeLocalChanges } from './local-changes.ts'
@@ -242,11 +242,7 @@ export class Delta {
     return this.#image
   }
 
-  localChanges(brokerId: BrokerId): LocalChanges {
-    return runToCompletion(this.localChangesInSteps(brokerId))
-  }
-
-  /** Works like `localChanges`, with one step per changed partition. */
+  /** Lists the changes of one broker's replicas, with one step per changed partition. */
   localChangesInSteps(brokerId: BrokerId): Steps<LocalChanges> {
     return computeLocalChanges(brokerId, this.base, this.view, this.#changes)
   }

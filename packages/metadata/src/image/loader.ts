@@ -1,4 +1,4 @@
-import { assert, type Offset, runToCompletion, type Steps } from '@trimaran/common'
+import { assert, type Offset, type Steps } from '@trimaran/common'
 import type { AclIndexer } from '../security/acl-index.ts'
 import { Delta } from './delta.ts'
 import { deltaBetweenInSteps } from './delta-between.ts'
@@ -68,13 +68,9 @@ export class MetadataLoader {
 
   /**
    * Applies the entries committed since the last call, in order. `endOffset` is the committed end
-   * offset, which may be beyond the last entry because Raft writes entries of its own.
+   * offset, which may be beyond the last entry because Raft writes entries of its own. It takes one
+   * step per record. Only the last step changes `image`.
    */
-  committed(entries: readonly MetadataEntry[], endOffset: Offset): void {
-    runToCompletion(this.applyInSteps(entries, endOffset))
-  }
-
-  /** Works like `committed`, with one step per record. Only the last step changes `image`. */
   *applyInSteps(entries: readonly MetadataEntry[], endOffset: Offset): Steps {
     assert(endOffset >= this.#image.endOffset, 'the committed end offset must not decrease')
     const delta = new Delta(this.#image, this.#onTransition)
@@ -95,12 +91,10 @@ export class MetadataLoader {
     yield* this.#publish(delta, delta.apply(endOffset))
   }
 
-  /** Replaces the image with a snapshot that covers all entries below `endOffset`. */
-  snapshotLoaded(state: Uint8Array, endOffset: Offset): void {
-    runToCompletion(this.loadSnapshotInSteps(state, endOffset))
-  }
-
-  /** Works like `snapshotLoaded`. The previous image stays in place until the last step. */
+  /**
+   * Replaces the image with a snapshot that covers all entries below `endOffset`. The previous
+   * image stays in place until the last step.
+   */
   *loadSnapshotInSteps(state: Uint8Array, endOffset: Offset, hooks?: SnapshotHooks): Steps {
     const base = this.#image
     assert(endOffset >= base.endOffset, 'cannot load a snapshot older than the image')

@@ -1,4 +1,4 @@
-import { ClusterError, type Offset, runToCompletion, type Steps } from '@trimaran/common'
+import { ClusterError, type Offset, type Steps } from '@trimaran/common'
 import { Writer } from '@trimaran/protocol'
 import { Delta } from './delta.ts'
 import { parseConfigResource, emptyImage } from './image.ts'
@@ -84,14 +84,10 @@ export function* encodeSnapshotInSlices(
   return frame.finishAsBytes()
 }
 
-export const encodeSnapshot = (image: Image): Uint8Array =>
-  encodeSnapshotInSlices(image, Infinity).next().value as Uint8Array
-
-/** Throws ClusterError CORRUPT, or AssertionError if the records are inconsistent. */
-export const decodeSnapshot = (bytes: Uint8Array, endOffset: Offset): Image =>
-  runToCompletion(decodeSnapshotInSteps(bytes, endOffset))
-
-/** Works like `decodeSnapshot`, with one step per record. */
+/**
+ * Decodes one record per step. Throws ClusterError CORRUPT, or AssertionError if the records are
+ * inconsistent.
+ */
 export function* decodeSnapshotInSteps(
   bytes: Uint8Array,
   endOffset: Offset,

@@ -1,6 +1,5 @@
 import {
   groupInSteps,
-  runToCompletion,
   type Steps,
   type VolumeSize,
   ClusterError,
@@ -39,10 +38,6 @@ export class LogDirRequests {
     this.#context = context
     this.#logs = logs
     this.#incompleteReplicas = incompleteReplicas
-  }
-
-  async describe(): Promise<LogDirDescription[]> {
-    return runToCompletion(await this.describeInSteps())
   }
 
   /** Resolves when the sizes of the volumes are known. */

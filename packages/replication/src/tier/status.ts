@@ -4,7 +4,7 @@ import {
   type SeriesLimit,
   type WriteText,
 } from '@trimaran/common/metrics'
-import { partitionKey, sleepFor, runToCompletion, type Steps, scanInSteps } from '@trimaran/common'
+import { partitionKey, sleepFor, type Steps, scanInSteps } from '@trimaran/common'
 import type { TieredReplicaStatus, TierFailure, TierStatus } from '@trimaran/tiering/tier-status'
 import { nextSealedEndOffset } from '@trimaran/log/tiering'
 import { isTieredTopic, type TopicImage } from '@trimaran/metadata'
@@ -50,10 +50,6 @@ export class TierReporter {
 
   start(): void {
     void this.#prunePeriodically()
-  }
-
-  status(): TierStatus {
-    return runToCompletion(this.statusInSteps())
   }
 
   *statusInSteps(): Steps<TierStatus> {

@@ -1,3 +1,4 @@
+import { runToCompletion } from '@trimaran/common'
 import { apis, forEachBatch } from '@trimaran/protocol'
 import { describe, expect, test, vi } from 'vitest'
 import { FullDisks } from '../../src/disks/full-disks.ts'
@@ -211,7 +212,7 @@ describe('a formerly compacted topic', () => {
       if (key.endsWith('.index')) await tiered.bucket.delete(key)
     for (const id of [1, 2, 3]) tiered.replica(id).log.incrementLogStartOffset(5)
     await tiered.run(30_000)
-    const { failures } = tiered.manager.tiering.reporter.status()
+    const { failures } = runToCompletion(tiered.manager.tiering.reporter.statusInSteps())
     expect(JSON.stringify(failures)).toContain('discard the records below offset 5')
     expect(tiered.remote.sequence).toBe(1)
     await tiered.deleteRecords(5)

@@ -1,3 +1,4 @@
+import { runToCompletion } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import { encodeManifest, readManifest } from '@trimaran/tiering/format/manifest'
 import { describe, expect, test } from 'vitest'
@@ -21,7 +22,7 @@ function lose(tiered, pattern) {
 function corrupt(tiered, pattern) {
   for (const key of keysOf(tiered, pattern)) tiered.bucket.objects.get(key)[40] ^= 1
 }
-const failures = tiered => tiered.manager.tiering.reporter.status().failures
+const failures = tiered => runToCompletion(tiered.manager.tiering.reporter.statusInSteps()).failures
 const lostOffsets = tiered => tiered.manager.tiering.statusOf(tiered.name).lostOffsets
 const verify = tiered => tiered.manager.tiering.audits.verify(tiered.name, 0)
 const strays = (tiered, id) => [...tiered.cluster.logs.get(id).strayDirectories()]
@@ -498,7 +499,7 @@ test('a leader with fewer records than a lost segment does not keep uploading th
   await tiered.run(30_000)
   expect(keysOf(tiered, /segments\/0+4-.*index/)).toHaveLength(1)
   expect(JSON.stringify(failures(tiered))).toContain('Elect another leader')
-  expect(tiered.manager.tiering.reporter.status().failures).toContainEqual(
+  expect(runToCompletion(tiered.manager.tiering.reporter.statusInSteps()).failures).toContainEqual(
     expect.objectContaining({ reason: 'incompleteLog', isPersistent: true }),
   )
 })

@@ -1,4 +1,4 @@
-import { sleepFor } from '@trimaran/common'
+import { runToCompletion, sleepFor } from '@trimaran/common'
 import { expect, test } from 'vitest'
 import { tieredPartition, unavailable } from '@trimaran/test-support/replication/tiered-partition'
 
@@ -55,7 +55,10 @@ test('the recovery point is unknown until records of unknown age are uploaded', 
   tiered.intercept = () => {}
   await tiered.run()
   await tiered.append()
-  expect(reporter.status()).toMatchObject({ isRecoveryPointUnknown: false, pendingBytes: 170 })
+  expect(runToCompletion(reporter.statusInSteps())).toMatchObject({
+    isRecoveryPointUnknown: false,
+    pendingBytes: 170,
+  })
 })
 
 test('300 small uploads meet a recovery point of 8 s at 50 ms per request', async () => {

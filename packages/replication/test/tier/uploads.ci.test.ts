@@ -1,4 +1,4 @@
-import { ClusterError } from '@trimaran/common'
+import { ClusterError, runToCompletion } from '@trimaran/common'
 import { remoteEpochsMax } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
 import { describe, expect, test, vi } from 'vitest'
@@ -251,9 +251,12 @@ describe('uploads', () => {
     await tiered.configure({ 'remote.copy.lag.ms': '8000', 'remote.copy.lag.bytes': '1000000' })
     await tiered.fill(1)
     const { reporter } = tiered.manager.tiering
-    expect(reporter.status()).toMatchObject({ pendingBytes: 0, pendingAgeMs: 0 })
+    expect(runToCompletion(reporter.statusInSteps())).toMatchObject({
+      pendingBytes: 0,
+      pendingAgeMs: 0,
+    })
     await tiered.run(15_000)
-    const { pendingBytes, pendingAgeMs } = reporter.status()
+    const { pendingBytes, pendingAgeMs } = runToCompletion(reporter.statusInSteps())
     const replica = reporter.replicaStatus(tiered.name)
     expect(pendingBytes).toBe(segmentBytes)
     expect(pendingAgeMs).toBeGreaterThan(5000)

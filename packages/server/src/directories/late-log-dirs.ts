@@ -5,7 +5,7 @@
  */
 import { access, constants, open, readdir, readFile, stat } from 'node:fs/promises'
 import { join } from 'node:path'
-import type { ClusterError, LogEvent, NodeId } from '@trimaran/common'
+import { type ClusterError, type LogEvent, type NodeId, runToCompletion } from '@trimaran/common'
 import { identityFile } from '@trimaran/config/data-directory'
 import { systemCodeOf } from '@trimaran/log'
 import { hasOverdueCall } from '@trimaran/storage/timed-fs'
@@ -117,7 +117,7 @@ function canRestart(node: ClusterNode): boolean {
   if ([...node.image.brokers.values()].some(({ fenced }) => fenced)) return false
   const offlineAtStartup = new Set(logDirs.startupFailures.map(({ path }) => path))
   return logDirs
-    .describe()
+    .describeWith(runToCompletion(logDirs.measure()))
     .every(
       ({ path, state }) => state === 'online' || state === 'full' || offlineAtStartup.has(path),
     )

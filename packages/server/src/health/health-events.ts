@@ -2,9 +2,8 @@
  * Selects the events in a node's journal (its log of cluster events) that the health rules need to
  * diagnose problems.
  */
-import { type ClusterEvent, mapInSteps, runToCompletion, type Steps } from '@trimaran/common'
+import { type ClusterEvent, mapInSteps, type Steps } from '@trimaran/common'
 import { isShortStall } from '@trimaran/journal/stalls'
-import type { Journal } from '../journal/journal.ts'
 
 const irrelevantKinds =
   /^((acl|user|quota|token)\.|config\.overrid|group\.(rebalanc|moved|converted)|transaction\.aborted|share\.archived)/
@@ -25,10 +24,6 @@ function redactEvent(event: ClusterEvent): ClusterEvent {
     facts['changes'] = event.facts.changes?.filter(({ key }) => relevantConfigs.test(key)) ?? null
   return { ...event, by: null, facts } as ClusterEvent
 }
-
-/** Reads only memory, so it also works while the disk hangs. */
-export const healthEvents = (journal: Journal): ClusterEvent[] =>
-  runToCompletion(selectHealthEvents(journal.events()))
 
 export const selectHealthEvents = (events: readonly ClusterEvent[]): Steps<ClusterEvent[]> =>
   mapInSteps(events.filter(isHealthEvent), redactEvent)

@@ -8,7 +8,6 @@ import {
   type NodeId,
   type Offset,
   mapInSteps,
-  runToCompletion,
   type Steps,
 } from '@trimaran/common'
 import {
@@ -187,14 +186,9 @@ export class Journal {
   readonly find = (
     stream: JournalStream,
     matches: (event: ClusterEvent) => boolean,
-  ): ClusterEvent | undefined => this.#recent[stream].find(matches)
+  ): ClusterEvent | undefined => this.#recent[stream].find(matches);
 
-  /** Returns the in-memory events in time order. */
-  events(): ClusterEvent[] {
-    return runToCompletion(this.eventsInSteps())
-  }
-
-  /** Returns the events as of the first step. */
+  /** Returns the in-memory events in time order, as of the first step. */
   *eventsInSteps(): Steps<ClusterEvent[]> {
     const entries = journalStreams.flatMap(stream => this.#recent[stream].snapshot())
     return (yield* mapInSteps(entries, toClusterEvent)).sort((a, b) => a.time - b.time)

@@ -1,3 +1,4 @@
+import { runToCompletion } from '@trimaran/common'
 import { incarnationFileName } from '@trimaran/log'
 import { apis, errorCodes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
@@ -319,7 +320,8 @@ test('the long removal of a moved log is not reported as a slow disk', async () 
   await nodes.move(1, 'logs')
   await nodes.run(3_000)
   expect(nodes.folders(1)).toEqual(['logs/orders-0', expect.stringMatching(/-delete$/)])
-  expect(nodes.node(1).statusSources().logDirs.describe()[1].waitMs).toBe(0)
+  const { logDirs: monitor } = nodes.node(1).statusSources()
+  expect(monitor.describeWith(runToCompletion(monitor.measure()))[1].waitMs).toBe(0)
 })
 
 test('a failure outlives a kill although its disk rejects deletions', async () => {

@@ -1,4 +1,5 @@
 /** Builds the table of group members in the report of `cluster.explain()`. */
+import { runToCompletion } from '@trimaran/common'
 import type { MemberAssignment } from '@trimaran/coordinator'
 import type { NodeHandles } from './node-handles.ts'
 
@@ -13,7 +14,9 @@ export function groupRows(nodes: NodeHandles): string[][] {
   for (const { node } of nodes.all) {
     const coordinator = node?.broker?.groups
     if (coordinator === undefined) continue
-    const { groups } = coordinator.listGroups({ statesFilter: [], typesFilter: [] })
+    const { groups } = runToCompletion(
+      coordinator.listGroupsInSteps({ statesFilter: [], typesFilter: [] }),
+    )
     for (const { groupId, groupType, groupState } of groups) {
       for (const { memberId, assigned, target } of coordinator.assignmentsOf(groupId)) {
         if (rows.length === rowsMax) return [...rows, groupColumns.map(() => '…')]

@@ -1,5 +1,5 @@
 import { consumerOffsetsTopic, internalTopics } from '@trimaran/broker'
-import type { NodeId } from '@trimaran/common'
+import { type NodeId, runToCompletion } from '@trimaran/common'
 import type { GroupCoordinator } from '@trimaran/coordinator'
 import type { TopicImage } from '@trimaran/metadata'
 import { errorCodes, errorInfo } from '@trimaran/protocol'
@@ -25,7 +25,8 @@ export class Groups {
   get ids(): string[] {
     const all = { statesFilter: [], typesFilter: [] }
     const ids = this.#nodes.all.flatMap(({ nodeId, node }) => {
-      const { groups = [] } = node?.broker?.groups.listGroups(all) ?? {}
+      const listing = node?.broker?.groups.listGroupsInSteps(all)
+      const groups = listing ? runToCompletion(listing).groups : []
       // A deposed coordinator that has not yet seen its successor may still list deleted groups.
       return groups.filter(({ groupId }) => this.coordinatorOf(groupId) === nodeId)
     })
@@ -95,7 +96,8 @@ export class Groups {
   get areLoaded(): boolean {
     const leaders = (this.#offsetsTopic?.partitions ?? []).map(({ leader }) => leader)
     return leaders.every(leader => {
-      const status = this.#nodes.liveNode(leader)?.broker?.groups.status()
+      const counting = this.#nodes.liveNode(leader)?.broker?.groups.statusInSteps()
+      const status = counting && runToCompletion(counting)
       const ledCount = leaders.filter(other => other === leader).length
       return status?.loadingPartitions === 0 && status.partitions >= ledCount
     })

@@ -126,10 +126,9 @@ describe('while the bucket is missing', () => {
 
 test('the cluster is healthy once the bucket is back', async () => {
   await expect.poll(async () => (await json('why')).verdict.status, pollOptions).toBe('healthy')
-  const uploads = cluster
-    .node(1)
-    .journal.events()
-    .filter(each => each.facts.operation === 'upload')
+  const uploads = runToCompletion(cluster.node(1).journal.eventsInSteps()).filter(
+    each => each.facts.operation === 'upload',
+  )
   expect(uploads.map(({ kind }) => kind)).toEqual(['tier.failing', 'tier.recovered'])
 })
 

@@ -6,7 +6,8 @@ import { existsSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { setImmediate as nextIteration } from 'node:timers/promises'
 import { pathToFileURL } from 'node:url'
-import { assert } from '@trimaran/common'
+import { assert, runToCompletion } from '@trimaran/common'
+import type { TierStatus } from '@trimaran/tiering/tier-status'
 import { MemoryObjectStore } from '@trimaran/common/testing/memory-object-store'
 import { Settings } from '@trimaran/metadata'
 import { encodeBatch, errorCodes, readBatchHeader } from '@trimaran/protocol'
@@ -117,7 +118,9 @@ async function countRequests(partitionCount: number, options: CostOptions): Prom
   await trickle(2 * hourMs)
   requests.length = 0
   await trickle(options.measuredHours * hourMs)
-  const { pendingAgeMs, recoveryPointTargetMs, failures } = replicas.tiering.reporter.status()
+  const { pendingAgeMs, recoveryPointTargetMs, failures } = runToCompletion<TierStatus>(
+    replicas.tiering.reporter.statusInSteps(),
+  )
   assert(pendingAgeMs < recoveryPointTargetMs && failures.length === 0, 'uploads fell behind')
   assert(replicas.partition(topicId, 0).logStartOffset > 0, 'retention deleted nothing')
   const measured = [...requests]

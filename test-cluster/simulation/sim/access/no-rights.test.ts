@@ -1,4 +1,5 @@
 /** A6: a user without permissions calls every version of every API on both listeners. */
+import { runToCompletion } from '@trimaran/common'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { aclOperations, apis, encodeBatch, errorCodes } from '@trimaran/protocol'
 import { focused } from '../focus.ts'
@@ -92,7 +93,7 @@ function state() {
       each.logStartOffset,
       each.logEndOffset,
     ]),
-    groups: broker.groups.listGroups({ statesFilter: [], typesFilter: [] }),
+    groups: runToCompletion(broker.groups.listGroupsInSteps({ statesFilter: [], typesFilter: [] })),
     transaction: broker.transactions.coordinator.describe('secret-id'),
     sessions: broker.metrics.registry.prometheusText().match(/^\w*fetch_?session.*/gim),
   })

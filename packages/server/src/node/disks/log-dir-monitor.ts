@@ -4,7 +4,6 @@ import {
   diskStates,
   type EmitEvent,
   type NodeId,
-  runToCompletion,
   type Steps,
   scanInSteps,
 } from '@trimaran/common'
@@ -186,10 +185,6 @@ export class LogDirMonitor {
       }
     }
     return replicas
-  }
-
-  describe(): LogDirStatus[] {
-    return this.describeWith(runToCompletion(this.measure()))
   }
 
   /** Returns the bytes of the logs in each directory, by path. */

@@ -1,5 +1,5 @@
 import type { NodeDetails, Inspection } from '@trimaran/broker'
-import { type Clock, runToCompletion, type Steps } from '@trimaran/common'
+import type { Clock, Steps } from '@trimaran/common'
 import { productVersion } from '@trimaran/common/tool'
 import type { RaftStatus } from '@trimaran/raft'
 import { parseRecoveryTime } from '../../health/recovery-time.ts'
@@ -39,7 +39,6 @@ export function createInspection(
     })
   }
   return {
-    nodeDetails: () => runToCompletion(nodeDetailsInSteps()),
     nodeDetailsInSteps,
     isIsolated: () =>
       node.broker?.isRegisteredAndUnfenced === false ||

@@ -195,7 +195,7 @@ export interface StatusSources {
   readonly nowMs: number
   readonly diskState: DiskState
   readonly logDirs:
-    | (Pick<LogDirMonitor, 'describe' | 'pathOf' | 'replicasInFullDirs' | 'warnings'> & {
+    | (Pick<LogDirMonitor, 'pathOf' | 'replicasInFullDirs' | 'warnings'> & {
         readonly startupFailures: readonly StartupFailure[]
       })
     | null
