@@ -116,34 +116,45 @@ describe('scripts for nodes', () => {
     expect(stderr).toContain('logs/kafkaServer.out')
   })
 
-  test("KAFKA_OPTS opens a JMX exporter agent's port, and its JAAS file applies", async () => {
-    onTestFinished(async () => {
-      vi.unstubAllEnvs()
-      await script('kafka-server-stop.sh')
-    })
-    writeFileSync(join(home, 'my rules.yml'), 'rules: []')
-    const module = 'org.apache.kafka.common.security.plain.PlainLoginModule'
-    writeFileSync(join(home, 'jaas.conf'), `KafkaServer { ${module} required user_a="hunter2"; };`)
-    const listeners = `SASL_PLAINTEXT://127.0.0.1:${portOf(6)},CONTROLLER://127.0.0.1:${portOf(7)}`
-    // Without the JAAS file, the only listener would have no mechanism, and the node would exit.
-    const settings = [
-      `listeners=${listeners}`,
-      `log.dirs=${join(home, 'data-6')}`,
-      'controller.listener.names=CONTROLLER',
-      'listener.security.protocol.map=SASL_PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT',
-      'sasl.enabled.mechanisms=PLAIN',
-    ].join('\n')
-    writeFileSync(join(home, 'monitored.properties'), settings)
-    const agent = `-javaagent:jmx_prometheus.jar=127.0.0.1:${portOf(8)}:"my rules.yml"`
-    vi.stubEnv('KAFKA_OPTS', `${agent} -Djava.security.auth.login.config=jaas.conf`)
-    vi.stubEnv('KAFKA_HEAP_OPTS', '-Xmx1G')
-    const started = await script('kafka-server-start.sh', '-daemon', 'monitored.properties')
-    expect(started).toMatchObject({ code: 0, stderr: '' })
-    expect((await fetch(`http://127.0.0.1:${portOf(8)}/metrics`)).status).toBe(200)
-    const output = readFileSync(join(home, 'logs/kafkaServer.out'), 'utf8')
-    expect(output).toContain('JVM heap options without effect')
-    expect(started.stderr + output).not.toContain('hunter2')
-  }, 30_000)
+  // A secured node requires a token for its metrics.
+  test.for([
+    ['PLAINTEXT', 200],
+    ['SASL_PLAINTEXT', 401],
+  ])(
+    'KAFKA_OPTS gives a %s node its JMX exporter port and JAAS file',
+    { timeout: 30_000 },
+    async ([protocol, status]) => {
+      onTestFinished(async () => {
+        vi.unstubAllEnvs()
+        await script('kafka-server-stop.sh')
+      })
+      writeFileSync(join(home, 'my rules.yml'), 'rules: []')
+      const module = 'org.apache.kafka.common.security.plain.PlainLoginModule'
+      writeFileSync(
+        join(home, 'jaas.conf'),
+        `KafkaServer { ${module} required user_a="hunter2"; };`,
+      )
+      const listeners = `${protocol}://127.0.0.1:${portOf(6)},CONTROLLER://127.0.0.1:${portOf(7)}`
+      // Without the JAAS file, a SASL listener would have no mechanism, and the node would exit.
+      const settings = [
+        `listeners=${listeners}`,
+        `log.dirs=${join(home, `data-6-${protocol}`)}`,
+        'controller.listener.names=CONTROLLER',
+        `listener.security.protocol.map=${protocol}:${protocol},CONTROLLER:PLAINTEXT`,
+        'sasl.enabled.mechanisms=PLAIN',
+      ].join('\n')
+      writeFileSync(join(home, 'monitored.properties'), settings)
+      const agent = `-javaagent:jmx_prometheus.jar=127.0.0.1:${portOf(8)}:"my rules.yml"`
+      vi.stubEnv('KAFKA_OPTS', `${agent} -Djava.security.auth.login.config=jaas.conf`)
+      vi.stubEnv('KAFKA_HEAP_OPTS', '-Xmx1G')
+      const started = await script('kafka-server-start.sh', '-daemon', 'monitored.properties')
+      expect(started).toMatchObject({ code: 0, stderr: '' })
+      expect((await fetch(`http://127.0.0.1:${portOf(8)}/metrics`)).status).toBe(status)
+      const output = readFileSync(join(home, 'logs/kafkaServer.out'), 'utf8')
+      expect(output).toContain('JVM heap options without effect')
+      expect(started.stderr + output).not.toContain('hunter2')
+    },
+  )
 
   test.each([
     [[], 'USAGE: kafka-server-start.sh'],
