@@ -41,7 +41,6 @@ import type { MemberAssignment } from './member-assignments.ts'
 import type { ClassicGroup } from './group/group.ts'
 import type { Reply } from './group/member.ts'
 import type { PreparedCommit } from './group/prepared-commit.ts'
-import type { GroupState } from './group/states.ts'
 import type { StoredGroup } from './group/stored-groups.ts'
 import type {
   ClassicMembers,
@@ -468,15 +467,11 @@ export class GroupCoordinator {
   *statusInSteps(): Steps<{
     /** Group counts by type and state. States without groups are omitted. */
     readonly groups: Readonly<Record<GroupTypeName, Readonly<Record<string, number>>>>
-    /** @deprecated Use `groups.classic`. */
-    readonly groupsByState: Readonly<Record<GroupState, number>>
     readonly loadingPartitions: number
     readonly partitions: number
   }> {
     const { groups, loadingPartitions } = yield* countGroups([...this.#shards.values()])
-    const none = { Empty: 0, PreparingRebalance: 0, CompletingRebalance: 0, Stable: 0, Dead: 0 }
-    const groupsByState = { ...none, ...groups.classic }
-    return { groups, groupsByState, loadingPartitions, partitions: this.#shards.size }
+    return { groups, loadingPartitions, partitions: this.#shards.size }
   }
 }
 
