@@ -1,6 +1,6 @@
 /** Timeouts and response error handling shared by the admin operations. */
 import {
-  outcomeText,
+  formatKafkaError,
   RetriableError,
   type ClusterClient,
   type TopicMetadata,
@@ -45,7 +45,10 @@ export class ResponseError extends CliError {
     const { errorCode } = status
     const errorMessage = errorMessageOf(status)
     const topic = status.topic ?? status.name ?? status.resourceName
-    super(printable(outcomeText(errorCode, errorMessage)), exitCodes.failed, { errorCode, topic })
+    super(printable(formatKafkaError(errorCode, errorMessage)), exitCodes.failed, {
+      errorCode,
+      topic,
+    })
     this.status = { errorCode, errorMessage }
   }
 }
@@ -72,7 +75,7 @@ export async function fetchAuthorizedTopics(
 export function retryUnlessSuccess(status: ItemStatus): void {
   const { errorCode, errorMessage } = status
   if (errorCode !== errorCodes.NONE && errorInfo(errorCode).retriable)
-    throw new RetriableError(outcomeText(errorCode, errorMessage), true)
+    throw new RetriableError(formatKafkaError(errorCode, errorMessage), true)
   requireSuccess(status)
 }
 

@@ -1,4 +1,4 @@
-import { byLeader, outcomeText, RetriableError, type ClusterClient } from '@trimaran/client'
+import { byLeader, formatKafkaError, RetriableError, type ClusterClient } from '@trimaran/client'
 import { apis, errorCodes, errorInfo } from '@trimaran/protocol'
 import { adminTimeoutMs, responseTimeoutMs } from './client.ts'
 
@@ -35,7 +35,7 @@ export async function deleteRecordsBefore(
         results.set(each.partitionIndex, each)
     }
     if (pendingPartitions().length > 0)
-      throw new RetriableError(outcomeText(errorCodes.LEADER_NOT_AVAILABLE), true)
+      throw new RetriableError(formatKafkaError(errorCodes.LEADER_NOT_AVAILABLE), true)
   }
   await client.retry(attempt).catch((error: unknown) => {
     // The error codes identify the partitions that timed out.

@@ -38,7 +38,7 @@ export const isAuthorizationErrorCode = (errorCode: number): boolean =>
   errorCode === errorCodes.TRANSACTIONAL_ID_AUTHORIZATION_FAILED
 
 /** Formats a Kafka error code and its optional message for display. */
-export function outcomeText(
+export function formatKafkaError(
   errorCode: number,
   errorMessage?: string | null,
   resources?: Resources,
@@ -49,9 +49,3 @@ export function outcomeText(
     ? `${info.name}: ${info.text}`
     : `${message} (${info.name})`
 }
-
-/**
- * Formats a Kafka error code and its optional message. The preferred name of `outcomeText`.
- * @public
- */
-export const formatKafkaError: typeof outcomeText = outcomeText

@@ -420,7 +420,7 @@ function uncleanElectionDiagnosis(
   }
   const isEmpty = unverified.every(id => hasRecords(partition, id) === false)
   const empty = isOne && recovering === true ? 'with an empty disk' : 'without them'
-  const outcomeText = isEmpty
+  const formatKafkaError = isEmpty
     ? `came back ${empty}`
     : 'cannot be elected: a replica is empty, corrupt or still being checked'
   const downReplicasText =
@@ -437,7 +437,7 @@ function uncleanElectionDiagnosis(
       : 'the missing records'
   return {
     state: 'needsChoice',
-    why: `. ${capitalize(formatNodes(unverified))}, which had all of its records, ${outcomeText}.${otherReplicasText(partition, unverified)}${downReplicasText}`,
+    why: `. ${capitalize(formatNodes(unverified))}, which had all of its records, ${formatKafkaError}.${otherReplicasText(partition, unverified)}${downReplicasText}`,
     loss:
       downReplicas.length === 0
         ? lost

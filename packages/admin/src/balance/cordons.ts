@@ -5,7 +5,7 @@
  * dynamic list of paths, all of its directories are appended instead. The paths that appear twice
  * are then the operator's, so a cancellation can restore them without a state file.
  */
-import { type ClusterClient, outcomeText } from '@trimaran/client'
+import { type ClusterClient, formatKafkaError } from '@trimaran/client'
 import { CliError } from '@trimaran/common/tool'
 import { apis, errorCodes } from '@trimaran/protocol'
 import { requireSuccess, retryForwarding } from '../client.ts'
@@ -59,7 +59,7 @@ export async function writeCordon(
   const rejected = responses.find(({ errorCode }) => errorCode !== errorCodes.NONE)
   return rejected === undefined
     ? null
-    : outcomeText(rejected.errorCode, rejected.errorMessage ?? null)
+    : formatKafkaError(rejected.errorCode, rejected.errorMessage ?? null)
 }
 
 const cordonedPaths = ({ logDirs }: BrokerLayout): string[] =>

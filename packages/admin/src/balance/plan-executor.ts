@@ -3,7 +3,7 @@
  * a new plan includes the reassignments in progress.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { ConnectionError, outcomeText, type ClusterClient } from '@trimaran/client'
+import { ConnectionError, formatKafkaError, type ClusterClient } from '@trimaran/client'
 import { toPartitionName } from '@trimaran/client/partition-name'
 import { CliError } from '@trimaran/common/tool'
 import { errorCodes } from '@trimaran/protocol'
@@ -141,7 +141,7 @@ const ignoredErrorCodes: readonly number[] = [
 function requireAccepted(outcomes: readonly PartitionOutcome[], verb: string): void {
   const rejected = outcomes.find(({ errorCode }) => !ignoredErrorCodes.includes(errorCode))
   if (rejected === undefined) return
-  const reason = outcomeText(rejected.errorCode, rejected.errorMessage)
+  const reason = formatKafkaError(rejected.errorCode, rejected.errorMessage)
   throw new CliError(`${toPartitionName(rejected)} cannot be ${verb}: ${reason}`)
 }
 

@@ -1,6 +1,6 @@
 /** Starts, tracks and cancels moves between the log directories of a broker (KIP-113). */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { type AssignedPartition, type ClusterClient, outcomeText } from '@trimaran/client'
+import { type AssignedPartition, type ClusterClient, formatKafkaError } from '@trimaran/client'
 import { isAuthorizationErrorCode } from '@trimaran/client/outcome'
 import { partitionName, toPartitionName } from '@trimaran/client/partition-name'
 import { CliError } from '@trimaran/common/tool'
@@ -226,7 +226,7 @@ export async function requestLogDirMoves(
           target,
           `${target.to} has too little free space, or a directory is offline. See: trimaran log-dirs`,
         )
-      } else if (code !== errorCodes.NONE) throw moveError(target, outcomeText(code))
+      } else if (code !== errorCodes.NONE) throw moveError(target, formatKafkaError(code))
     }
   }
   return notHosted

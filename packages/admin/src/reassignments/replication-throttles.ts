@@ -1,6 +1,6 @@
 /** Sets and removes the throttles of reassignments and of moves between log directories. */
 import { errorCodes } from '@trimaran/protocol'
-import { type ClusterClient, outcomeText } from '@trimaran/client'
+import { type ClusterClient, formatKafkaError } from '@trimaran/client'
 import { toPartitionName } from '@trimaran/client/partition-name'
 import { CliError, exitCodes } from '@trimaran/common/tool'
 import { retryForwarding, type ResponseStatus } from '../client.ts'
@@ -213,7 +213,7 @@ const topicExists = ({ errorCode }: ResponseStatus): boolean =>
 function requireThrottleChange(verb: string, responses: readonly ResponseStatus[]): void {
   const failed = responses.find(({ errorCode }) => errorCode !== errorCodes.NONE)
   if (failed === undefined) return
-  const reason = outcomeText(failed.errorCode, failed.errorMessage ?? null)
+  const reason = formatKafkaError(failed.errorCode, failed.errorMessage ?? null)
   throw new CliError(`The throttle cannot be ${verb}: ${reason}`, exitCodes.failed, {
     errorCode: failed.errorCode,
   })

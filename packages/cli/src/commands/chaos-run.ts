@@ -25,7 +25,7 @@ import { scenarios } from '@trimaran/chaos/scenarios'
 import { pauseUnsupportedReason } from '@trimaran/runtime/platform/process-control'
 import { leaderKill } from '@trimaran/chaos/scenarios/leader-kill'
 import type { Scenario } from '@trimaran/chaos/scenarios/scenario'
-import { outcomeText } from '@trimaran/client'
+import { formatKafkaError } from '@trimaran/client'
 import { formatCount, CliError, UsageError, exitCodes } from '@trimaran/common/tool'
 import { type CompletedRun, writeReport } from './chaos-html-report.ts'
 import { InternalErrorWatch, type InternalErrorReport } from './chaos-internal-errors.ts'
@@ -407,7 +407,7 @@ async function createLoadTopics(
   for (const { name, errorCode, errorMessage } of created) {
     if (errorCode === errorCodes.NONE) continue
     throw new CliError(
-      `The topic ${name} could not be created: ${outcomeText(errorCode, errorMessage)}`,
+      `The topic ${name} could not be created: ${formatKafkaError(errorCode, errorMessage)}`,
     )
   }
 }

@@ -1,7 +1,7 @@
 import { apis, errorCodes, type IncomingResponseOf } from '@trimaran/protocol'
 import { ignoredKeyWarnings } from '@trimaran/config/ignored-keys'
 import { printable } from '@trimaran/common/printable'
-import { outcomeText, type ClusterClient, type KafkaConnection } from '@trimaran/client'
+import { formatKafkaError, type ClusterClient, type KafkaConnection } from '@trimaran/client'
 import { CliError, UsageError, parseSetting } from '@trimaran/common/tool'
 import { withClient } from '@trimaran/terminal/with-client'
 import { requireSuccess } from '@trimaran/admin/client'
@@ -79,7 +79,7 @@ async function fetchConfigs(
   keys: readonly string[] | null,
 ): Promise<readonly Config[]> {
   const [result] = await describeConfigs(connection, [resource], { keys })
-  if (result === undefined) throw new CliError(outcomeText(errorCodes.UNKNOWN_SERVER_ERROR))
+  if (result === undefined) throw new CliError(formatKafkaError(errorCodes.UNKNOWN_SERVER_ERROR))
   requireSuccess(result)
   return result.configs
 }

@@ -2,7 +2,7 @@
 import { exitCodes } from '@trimaran/common/tool'
 import { printable } from '@trimaran/common/printable'
 import { errorCodes } from '@trimaran/protocol'
-import { outcomeText } from '@trimaran/client'
+import { formatKafkaError } from '@trimaran/client'
 import { printJson, printLine, printNotice, red } from '@trimaran/terminal/output'
 import type { ResponseStatus } from '@trimaran/admin/client'
 
@@ -19,7 +19,7 @@ export function reportOutcomes(
 ): void {
   const outcomes = items.map(({ name, errorCode, errorMessage }) => {
     const ok = errorCode === errorCodes.NONE || errorCode === toleratedErrorCode
-    return { name: name ?? '', ok, error: ok ? null : outcomeText(errorCode, errorMessage) }
+    return { name: name ?? '', ok, error: ok ? null : formatKafkaError(errorCode, errorMessage) }
   })
   if (json === true) printJson(outcomes)
   else {

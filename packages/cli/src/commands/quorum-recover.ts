@@ -5,7 +5,7 @@
 import { join, resolve } from 'node:path'
 import { ClusterClient, type ClientSecurity } from '@trimaran/client'
 import { isSecurityError } from '@trimaran/client/errors'
-import { isAuthorizationErrorCode, outcomeText } from '@trimaran/client/outcome'
+import { isAuthorizationErrorCode, formatKafkaError } from '@trimaran/client/outcome'
 import type { LocalNodes } from '@trimaran/local-cluster/processes/local-nodes'
 import { stopNodes } from '@trimaran/local-cluster/processes/processes'
 import { nodeDirectory } from '@trimaran/local-cluster/processes/state'
@@ -199,7 +199,7 @@ async function queryLeaderId(
     })
     .finally(() => client.close())
   if (response !== null && isAuthorizationErrorCode(response.errorCode))
-    throw unverifiedError(outcomeText(response.errorCode))
+    throw unverifiedError(formatKafkaError(response.errorCode))
   const quorum = response?.topics[0]?.partitions[0]
   return quorum?.errorCode === 0 && quorum.leaderId >= 0 ? quorum.leaderId : null
 }

@@ -4,7 +4,7 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { printable } from '@trimaran/common/printable'
-import { outcomeText, type ClusterClient, type TopicMetadata } from '@trimaran/client'
+import { formatKafkaError, type ClusterClient, type TopicMetadata } from '@trimaran/client'
 import { toPartitionName } from '@trimaran/client/partition-name'
 import { formatCount, CliError, UsageError, exitCodes } from '@trimaran/common/tool'
 import { errorCodes } from '@trimaran/protocol'
@@ -183,7 +183,10 @@ async function execute(
   }
   const rejected = await startReassignments(client, moves, options)
   const errors = new Map(
-    rejected.map(each => [toPartitionName(each), outcomeText(each.errorCode, each.errorMessage)]),
+    rejected.map(each => [
+      toPartitionName(each),
+      formatKafkaError(each.errorCode, each.errorMessage),
+    ]),
   )
   const started = moves.filter(move => !errors.has(toPartitionName(move)))
   const results =

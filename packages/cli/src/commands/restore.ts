@@ -11,7 +11,7 @@ import {
   type KafkaConnection,
   latest,
   listOffsets,
-  outcomeText,
+  formatKafkaError,
 } from '@trimaran/client'
 import { formatBytes } from '@trimaran/common/format'
 import type { RestoreProgress, RestoreReport } from '@trimaran/tiering/restore/report'
@@ -69,7 +69,7 @@ async function send(
     timeoutMs,
   )
   if (errorCode !== errorCodes.NONE)
-    throw new CliError(errorMessage ?? outcomeText(errorCode, null))
+    throw new CliError(errorMessage ?? formatKafkaError(errorCode, null))
   return JSON.parse(new TextDecoder().decode(result))
 }
 

@@ -6,7 +6,7 @@
  * lets a cluster that started from copied files keep its tier.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { type KafkaConnection, outcomeText } from '@trimaran/client'
+import { type KafkaConnection, formatKafkaError } from '@trimaran/client'
 import { formatBytes } from '@trimaran/common/format'
 import { printable } from '@trimaran/common/printable'
 import { CliError, formatCount } from '@trimaran/common/tool'
@@ -52,7 +52,7 @@ async function alterTier(
     )
   if (errorCode === errorCodes.CLUSTER_AUTHORIZATION_FAILED)
     throw new CliError('This command needs ALTER on the cluster.')
-  throw new CliError(printable(errorMessage ?? outcomeText(errorCode, null)))
+  throw new CliError(printable(errorMessage ?? formatKafkaError(errorCode, null)))
 }
 
 const describeFork = ({ location, tierId }: Plan): string[] => [

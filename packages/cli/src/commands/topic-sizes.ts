@@ -1,4 +1,4 @@
-import { outcomeText, type ClusterClient, type Metadata } from '@trimaran/client'
+import { formatKafkaError, type ClusterClient, type Metadata } from '@trimaran/client'
 import { describeLogDirs, isOnline } from '@trimaran/admin/log-dirs'
 import { describeNodes } from '@trimaran/admin/nodes'
 import { remoteSizes } from '@trimaran/admin/tier-report'
@@ -43,7 +43,7 @@ export async function printSizes(
     for (const directory of directories) {
       const { path, errorCode, replicas } = directory
       if (!isOnline(directory))
-        process.stderr.write(`node ${nodeId}: ${path}: ${outcomeText(errorCode)}\n`)
+        process.stderr.write(`node ${nodeId}: ${path}: ${formatKafkaError(errorCode)}\n`)
       for (const { topic, sizeBytes, isFuture } of replicas) {
         if (isFuture) continue
         topicBytes += sizeBytes

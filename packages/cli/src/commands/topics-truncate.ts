@@ -1,5 +1,11 @@
 import { deleteRecordsBefore } from '@trimaran/admin/records'
-import { earliest, latest, listOffsets, outcomeText, type ClusterClient } from '@trimaran/client'
+import {
+  earliest,
+  latest,
+  listOffsets,
+  formatKafkaError,
+  type ClusterClient,
+} from '@trimaran/client'
 import { toPartitionName } from '@trimaran/client/partition-name'
 import { CliError, formatCount, exitCodes, UsageError } from '@trimaran/common/tool'
 import { errorCodes } from '@trimaran/protocol'
@@ -118,7 +124,7 @@ async function policyHint(client: ClusterClient, topic: string): Promise<string>
 function describeErrorCode(errorCode: number | undefined, hint: string | null): string | null {
   if (errorCode === errorCodes.NONE) return null
   const message = errorCode === errorCodes.POLICY_VIOLATION ? hint : null
-  return outcomeText(errorCode ?? errorCodes.UNKNOWN_SERVER_ERROR, message)
+  return formatKafkaError(errorCode ?? errorCodes.UNKNOWN_SERVER_ERROR, message)
 }
 
 function report(outcomes: readonly TruncationResult[], { json }: TruncateOptions): void {

@@ -7,7 +7,7 @@ import { startReassignments } from '@trimaran/admin/reassignment-control'
 import { listReassignments } from '@trimaran/admin/reassignments'
 import { releaseThrottle, distinctTopics } from '@trimaran/admin/replication-throttles'
 import type { ClusterClient, Metadata } from '@trimaran/client'
-import { outcomeText } from '@trimaran/client/outcome'
+import { formatKafkaError } from '@trimaran/client/outcome'
 import { toPartitionName } from '@trimaran/client/partition-name'
 import {
   pluralize,
@@ -184,7 +184,7 @@ export async function startReassignment(
   if (throttle !== undefined) await releaseThrottle(client, distinctTopics(moves))
   const [first] = rejected
   if (first === undefined) return
-  const reason = outcomeText(first.errorCode, first.errorMessage)
+  const reason = formatKafkaError(first.errorCode, first.errorMessage)
   const others = rejected.length < moves.length ? ' The other partitions are being reassigned.' : ''
   throw new HttpError(
     400,

@@ -1,6 +1,6 @@
 /** Deletes the oldest records of a topic: all, those before a time, or those before an offset. */
 import { deleteRecordsBefore } from '@trimaran/admin/records'
-import { ClientError, outcomeText } from '@trimaran/client'
+import { ClientError, formatKafkaError } from '@trimaran/client'
 import { shellQuote } from '@trimaran/common'
 import { pluralize, formatNumber, abbreviatedList } from '@trimaran/diagnostics/format'
 import { errorCodes } from '@trimaran/protocol'
@@ -130,7 +130,7 @@ export const deleteRecords = action({
     if (first === undefined) return { sentence }
     const partitionsText = `${failed.length === 1 ? 'partition' : 'partitions'} ${abbreviatedList(failed.map(([partition]) => String(partition)))}`
     throw new ClientError(
-      `${done.length === 0 ? '' : `${sentence} `}Deletion failed in ${partitionsText}: ${outcomeText(first[1].errorCode, null, { topic })}`,
+      `${done.length === 0 ? '' : `${sentence} `}Deletion failed in ${partitionsText}: ${formatKafkaError(first[1].errorCode, null, { topic })}`,
       { kind: 'refused' },
       { errorCode: first[1].errorCode, topic },
     )

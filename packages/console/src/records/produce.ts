@@ -1,7 +1,7 @@
 /** Produces one record: either entered by the user, or an exact copy of a stored record. */
 import { ClientError, partitionForKey, type OutgoingRecord } from '@trimaran/client'
 import { decodeInput, encodings } from '@trimaran/client/encodings'
-import { outcomeText } from '@trimaran/client/outcome'
+import { formatKafkaError } from '@trimaran/client/outcome'
 import { encodeBytesFields } from '@trimaran/client/record-line'
 import { printableJson } from '@trimaran/common/printable'
 import { shellQuote } from '@trimaran/common'
@@ -167,7 +167,7 @@ async function send(context: RequestContext, destination: Target, record: Outgoi
   if (error !== null) {
     // The sender reports a failed delivery only as text.
     const errorCode = errorCodes.TOPIC_AUTHORIZATION_FAILED
-    const isDenied = error === outcomeText(errorCode, null, { topic })
+    const isDenied = error === formatKafkaError(errorCode, null, { topic })
     const details = isDenied ? { errorCode, topic } : undefined
     throw new ClientError(`The record was not acknowledged: ${error}`, { kind: 'refused' }, details)
   }

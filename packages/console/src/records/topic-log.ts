@@ -8,7 +8,7 @@ import {
   ConnectionError,
   earliest,
   latest,
-  outcomeText,
+  formatKafkaError,
   type ClusterClient,
   type TopicMetadata,
 } from '@trimaran/client'
@@ -182,7 +182,7 @@ export class TopicReader {
   #toReadError(errorCode: number): ReadError {
     if (errorCode === errorCodes.TOPIC_AUTHORIZATION_FAILED)
       throw new ClientError(
-        outcomeText(errorCode, null, { topic: this.name }),
+        formatKafkaError(errorCode, null, { topic: this.name }),
         { kind: 'refused' },
         {
           errorCode,

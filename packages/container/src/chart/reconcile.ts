@@ -21,7 +21,7 @@ import { alterQuotas } from '@trimaran/admin/quotas'
 import { createPartitions, createTopics } from '@trimaran/admin/topics'
 import { deleteCredential, describeUsers, isScramMechanism } from '@trimaran/admin/users'
 import {
-  outcomeText,
+  formatKafkaError,
   RetriableError,
   type ClusterClient,
   type TopicMetadata,
@@ -152,7 +152,7 @@ function collectErrors(statuses: readonly ItemStatus[], successMessage: string):
     return []
   }
   const { errorCode } = failed
-  const text = outcomeText(errorCode, errorMessageOf(failed))
+  const text = formatKafkaError(errorCode, errorMessageOf(failed))
   if (errorInfo(errorCode).retriable || errorCode === errorCodes.TOPIC_ALREADY_EXISTS)
     throw new RetriableError(text, true)
   return [text]

@@ -29,7 +29,7 @@ const wording = {
   },
 } as const
 
-function outcomeText(error: string): string {
+function formatKafkaError(error: string): string {
   if (error === 'NONE') return 'have returned no records'
   return error === 'REQUEST_TIMED_OUT'
     ? 'have been timing out'
@@ -63,7 +63,7 @@ function stalledRequests(
     topics,
     symptoms: [],
     why: [
-      `On node ${node}, ${requests} ${position} ${outcomeText(error)} for ${duration}.`,
+      `On node ${node}, ${requests} ${position} ${formatKafkaError(error)} for ${duration}.`,
       downNodesText(cluster) ?? [],
       slow.length > 0 ? diskStateText(slow, 'slow') : [],
     ]

@@ -1,6 +1,6 @@
 /** The Kafka requests for the schemas topic. Each method makes one attempt. */
 import { earliest, latest } from '@trimaran/client'
-import { outcomeText } from '@trimaran/client/outcome'
+import { formatKafkaError } from '@trimaran/client/outcome'
 import { must, type NodeId, waitAtMost } from '@trimaran/common'
 import {
   apis,
@@ -49,7 +49,7 @@ export class SchemaTopic {
 
   #check({ errorCode, errorMessage }: { errorCode: number; errorMessage?: string | null }): void {
     if (errorCode === errorCodes.NONE) return
-    const text = outcomeText(errorCode, errorMessage, { topic: this.name })
+    const text = formatKafkaError(errorCode, errorMessage, { topic: this.name })
     if (errorInfo(errorCode).retriable) throw new TransientError(text)
     const kind = errorCode === errorCodes.MESSAGE_TOO_LARGE ? 'tooLarge' : 'storeFailed'
     throw new RegistryError(kind, `A request for topic ${this.name} failed: ${text}`)

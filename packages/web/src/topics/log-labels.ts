@@ -54,11 +54,11 @@ function divergenceText(snapshot: PartitionSnapshot): string {
         replicaView.replica?.role === 'leader'
           ? 'None was acknowledged with acks=all.'
           : 'None is known to be committed.'
-      const outcomeText =
+      const formatKafkaError =
         divergent.committed > 0
           ? `${formatNumber(divergent.committed)} of them were committed, and are lost.`
           : uncommitted
-      return `Node ${replicaView.nodeId} has ${pluralize(divergent.all, 'record')} that the leader does not have. ${outcomeText}`
+      return `Node ${replicaView.nodeId} has ${pluralize(divergent.all, 'record')} that the leader does not have. ${formatKafkaError}`
     })
     .join(' ')
 }
