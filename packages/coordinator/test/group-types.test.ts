@@ -107,10 +107,7 @@ test('lists and gauges have every type, and a list is complete or an error (libr
     streams: {},
   }
   expect(runToCompletion(world.coordinator.statusInSteps()).groups).toEqual(counts)
-  expect(runToCompletion(world.coordinator.statusInSteps()).groupsByState).toMatchObject({
-    Empty: 1,
-    Stable: 0,
-  })
+  expect(runToCompletion(world.coordinator.statusInSteps()).groups.classic).toEqual({ Empty: 1 })
   await world.failOver({ knownTo: 0 })
   expect(list(world).errorCode).toBe(errorCodes.COORDINATOR_LOAD_IN_PROGRESS)
   world.log.replicate()

@@ -494,11 +494,6 @@ export class ReplicaManager {
     return unhealthy.filter(({ health }) => ['corrupt', 'unreadable'].includes(health.kind))
   }
 
-  /** @deprecated Use `incompleteReplicas`. */
-  lacking(): (IncompleteReplica & { readonly isDamaged: boolean })[] {
-    return this.incompleteReplicas().map(each => ({ ...each, isDamaged: each.isCorrupt }))
-  }
-
   checkCopy(request: CheckCopyRequest): Promise<CheckCopyResponse> {
     return this.#healthMachine().copyChecks.serve(request)
   }

@@ -46,8 +46,6 @@ import { AddressBook } from './node/address-book.ts'
 import { AuthorizerGuard } from './node/security/authorizer-guard.ts'
 import { buildControllerConfig } from './node/quorum/controller-config.ts'
 import { FailStop } from './node/fail-stop.ts'
-import { completeConnection, completeRequest } from './node/legacy-requests.ts'
-import type { LegacyConnection, RelayRequest } from './node/legacy-requests.ts'
 import { createNodePorts, type NodePorts } from './node/node-ports.ts'
 import { QuorumMetadataLog } from './node/quorum/metadata-log.ts'
 import { openLogs } from './node/disks/open-logs.ts'
@@ -68,7 +66,7 @@ import type { Wait } from './readiness/unmet-conditions.ts'
 import { mirrorWarnings } from '@trimaran/quorum-recovery/mirror-warnings'
 import { lockdownWarnings } from '@trimaran/quorum-recovery/recovery-lockdown'
 import { PeerBrokerChannel } from '@trimaran/transport/rpc/broker-channel'
-import type { ClientResponse } from '@trimaran/transport/rpc/client-request'
+import type { ClientRequest, ClientResponse } from '@trimaran/transport/rpc/client-request'
 import { PeerControllerChannel } from '@trimaran/transport/rpc/controller-channel'
 import { decodeEnvelope, encodeEnvelope } from '@trimaran/transport/rpc/envelope'
 import type { UnreachablePeer } from '@trimaran/transport/rpc/peer-links'
@@ -271,11 +269,8 @@ export class ClusterNode {
   }
 
   /** Handles a client request frame (without the size prefix). */
-  handle(
-    connection: ConnectionContext | LegacyConnection,
-    frame: Uint8Array,
-  ): Promise<readonly Uint8Array[] | null> {
-    const response = this.serve(completeConnection(connection), frame)
+  handle(connection: ConnectionContext, frame: Uint8Array): Promise<readonly Uint8Array[] | null> {
+    const response = this.serve(connection, frame)
     return response.then(parts => parts && requireBytes(parts))
   }
 
@@ -301,8 +296,8 @@ export class ClusterNode {
   }
 
   /** Forwards a request from this node's console to another node. */
-  relay(to: NodeId, request: RelayRequest, timeoutMs: number): Promise<ClientResponse> {
-    return this.#rpc.request(to, 'clientRequest', completeRequest(request), timeoutMs)
+  relay(to: NodeId, request: ClientRequest, timeoutMs: number): Promise<ClientResponse> {
+    return this.#rpc.request(to, 'clientRequest', request, timeoutMs)
   }
 
   /** Returns a peer's inter-node address, or null if it is unknown. */
