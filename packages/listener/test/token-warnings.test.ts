@@ -44,19 +44,18 @@ test('unsigned tokens are a health warning only with an authorizer', async () =>
   ])
 })
 
+const withoutChecks = 'oauth.check.issuer=false oauth.check.audience=false'
 const missing = join(directory, 'missing').replaceAll('\\', '/')
 
 test.each([
   `oauth.jwks.endpoint.uri="${pathToFileURL(missing).href}"`,
   `oauth.jwks.endpoint.uri="https://127.0.0.1:1" oauth.ssl.truststore.location="${missing}"`,
-])('an unreadable file in %s is a health warning, and the node starts', async options => {
-  const listeners = await open(`${options} oauth.check.issuer=false oauth.check.audience=false`)
-  await expect
-    .poll(() => listeners.warnings())
-    .toEqual([expect.stringMatching(/^OAUTHBEARER is unavailable .*missing/)])
+])('an unreadable file in %s prevents startup', async options => {
+  await expect(open(`${options} ${withoutChecks}`)).rejects.toMatchObject({
+    code: 'BAD_CONFIG',
+    message: expect.stringContaining('missing'),
+  })
 })
-
-const withoutChecks = 'oauth.check.issuer=false oauth.check.audience=false'
 
 test.each([
   [[], 'is empty'],
