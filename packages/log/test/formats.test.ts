@@ -201,3 +201,8 @@ test('file names match Kafka’s, and other names are not parsed as such', () =>
     expect(names.parsePartitionMetadata(text)).toBe(null)
   }
 })
+
+test('a start offset checkpoint without entries is valid after a rollback has rewritten it', () => {
+  expect(parseOffsets(bytesOf('0\n1\n__trimaran_checksum 0 00000000000\n'))).toEqual([])
+  expect(parseOffsets(bytesOf('0\n1\n__trimaran_checksum 0 0\n'))).toEqual([])
+})

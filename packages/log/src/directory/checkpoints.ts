@@ -62,7 +62,9 @@ export const formatChecksumLine = (entryLines: Uint8Array): string =>
 
 function hasWrongChecksum(lines: readonly string[]): boolean {
   const last = `${lines.at(-1)}\n`
-  if (!last.startsWith(`${checksumTopic} 0 0`)) return false
+  const prefix = `${checksumTopic} 0 0`
+  // The checksum of a file without entries is 0, which 0.7.0 rewrites as a single zero.
+  if (!last.startsWith(prefix) || last === `${prefix}\n`) return false
   const entryLines = lines.slice(0, -1).map(line => `${line}\n`)
   return last !== formatChecksumLine(encodeText(entryLines.join('')))
 }
