@@ -1,6 +1,6 @@
 /** The groups that Apache's kafka-streams-groups.sh had when its output was recorded. */
 import type { ClusterClient } from '@trimaran/client'
-import type { TestCluster } from '@trimaran/testkit'
+import type { TestCluster } from '@trimaran/testkit/cluster/test-cluster'
 import { stoppedStreamsGroup, storing, streamsMember } from '../cli/streams-groups.ts'
 import { countingTopology } from '../streams-member.ts'
 import { fill } from './kafka-script.ts'
