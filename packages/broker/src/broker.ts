@@ -268,7 +268,7 @@ export class Broker implements MetadataPublisher {
     const options: LifecycleOptions = {
       ...lifecycleOptions(this.#options, this.#logDirReporter),
       damagedReplicas: () => toTopicPartitions(this.#replicas.damagedReplicas()),
-      prepareShutdown: remainingMs => this.#replicas.handovers.prepareShutdown(remainingMs),
+      prepareShutdown: mayWait => this.#replicas.lastCopies.prepareShutdown(mayWait),
     }
     return new BrokerLifecycle(options, randomUuid(this.#options.ports.random))
   }

@@ -53,6 +53,5 @@ export function* appendStep(
     cluster.index.updateTo(term.view)
     term.pendingEnd = appended.endOffset
   }
-  term.reassignmentHandovers.scheduleIfNeeded()
   return true
 }

@@ -9,11 +9,7 @@ import {
 } from '@trimaran/metadata'
 import { fullReplicationFactor } from '@trimaran/metadata/min-isr'
 import { AssignmentCounts } from './topics/assignment-counts.ts'
-import {
-  canGainReplicas,
-  completedAssignment,
-  isReassigning,
-} from './reassignments/replica-assignment.ts'
+import { canGainReplicas, isReassigning } from './reassignments/replica-assignment.ts'
 
 /** The index keeps one instance per partition, so its sets can compare by identity. */
 export interface PartitionRef {
@@ -41,7 +37,6 @@ type PartitionCategory =
   | 'imbalanced'
   | 'preferredElectable'
   | 'withElr'
-  | 'awaitingHandover'
   | 'reassigning'
 
 const categoryPredicates: readonly (readonly [
@@ -55,7 +50,6 @@ const categoryPredicates: readonly (readonly [
     partition => roleOf(partition, partition.replicas[0] ?? noLeader) === 'following',
   ],
   ['withElr', ({ elr }) => elr !== undefined],
-  ['awaitingHandover', each => each.leader !== noLeader && !!completedAssignment(each, each.isr)],
   ['reassigning', isReassigning],
 ]
 
@@ -80,7 +74,6 @@ export class ClusterIndex {
     imbalanced: new Set(),
     preferredElectable: new Set(),
     withElr: new Set(),
-    awaitingHandover: new Set(),
     reassigning: new Set(),
   }
   readonly #defaultedByFactor = new Map<number, Set<PartitionRef>>()
@@ -136,10 +129,6 @@ export class ClusterIndex {
   }
   get withElr(): PartitionSet {
     return this.#byCategory.withElr
-  }
-  /** Partitions whose reassignment would be complete, if it did not remove the leader. */
-  get awaitingHandover(): PartitionSet {
-    return this.#byCategory.awaitingHandover
   }
   get partitionCount(): number {
     return this.#partitionCount

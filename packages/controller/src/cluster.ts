@@ -29,10 +29,8 @@ import {
 } from '@trimaran/metadata'
 import type { ClusterIndex, PartitionRef } from './cluster-index.ts'
 import type { DeclinedLeaderships } from './partitions/declined-leaderships.ts'
-import type { PrepareHandover } from './partitions/handover-reports.ts'
 import type { LeaderBalancer } from './partitions/leader-balancer.ts'
 import type { ReplicaReports } from './partitions/replica-reports.ts'
-import type { SuspendedLeaders } from './brokers/suspended-leaders.ts'
 
 export interface ControllerConfig {
   readonly clusterId: string
@@ -40,13 +38,6 @@ export interface ControllerConfig {
   readonly sessionTimeoutMs: number
   /** True if the failure detector reports unresponsive peers well before their sessions expire. */
   readonly detectsUnresponsiveNodes?: boolean
-  /** Whether replacing this leader before its session expires would lose acks=1 records. */
-  readonly needsFullSession?: (
-    brokerId: BrokerId,
-    hasContacted: boolean,
-  ) => 'yes' | 'no' | 'unknown'
-  /** Calls a leader before a planned leader change. See handovers.ts. */
-  readonly prepareHandover?: PrepareHandover
   /** The node's static configuration, which applies where there is no dynamic override. */
   readonly staticBrokerConfig: ReadonlyMap<string, string>
   /** This node's own value. See also `isDisabledByAnyNode`. */
@@ -107,7 +98,6 @@ export interface Cluster {
   /** Offset of the decision's entry, which is the broker epoch of a registration. */
   readonly nextOffset: Offset
   readonly replicaReports: ReplicaReports
-  readonly suspendedLeaders: SuspendedLeaders
   /**
    * True if the broker is disconnected, unresponsive or its session has expired. It is fenced or
    * about to be.
@@ -123,10 +113,8 @@ export interface Cluster {
    * last step.
    */
   readonly isBeingRemovedFromIsrs: (brokerId: BrokerId) => boolean
-  /** The followers that must not replace the leader in a planned change. See handovers.ts. */
-  readonly incompleteFollowers: (topicId: TopicId, partition: PartitionImage) => readonly BrokerId[]
-  /** True if the broker has just registered after a clean shutdown, and is still fenced. */
-  readonly isRestarting: (brokerId: BrokerId) => boolean
+  /** True if the broker runs 0.7.0, which skips followers without recording them as incomplete. */
+  readonly isPreviousRelease: (brokerId: BrokerId) => boolean
   /** The pending I/O that the broker reported in its last heartbeat. */
   readonly diskStallOf: (brokerId: BrokerId) => DiskStall | null
   /** True if the broker's last heartbeat reported that its only log directory is full. */
@@ -266,8 +254,3 @@ export function findDuplicates(names: Iterable<string>): ReadonlySet<string> {
   for (const name of names) (seen.has(name) ? duplicates : seen).add(name)
   return duplicates
 }
-
-export const needsFullSession = (
-  { config, hasContacted }: Cluster,
-  brokerId: BrokerId,
-): 'yes' | 'no' | 'unknown' => config.needsFullSession?.(brokerId, hasContacted(brokerId)) ?? 'no'

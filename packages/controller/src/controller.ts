@@ -23,7 +23,6 @@ import {
   retireIncarnation,
   fenceBroker,
   heartbeat,
-  isCleanRestart,
   nextStep,
   registerBroker,
 } from './brokers/brokers.ts'
@@ -36,7 +35,6 @@ import {
   type UnfinishedChange,
   recordsPerEntryMax,
   recordsPerOperationMax,
-  needsFullSession,
 } from './cluster.ts'
 import { appendStep, type MetadataLog } from './append-step.ts'
 import { OperationQueue } from './operation-queue.ts'
@@ -46,19 +44,13 @@ import { requiresTier } from './configs/configs.ts'
 import { DeclinedLeaderships } from './partitions/declined-leaderships.ts'
 import { rebalanceLeaders } from './partitions/elections.ts'
 import { upgradeFormatVersion } from './configs/format-version.ts'
-import type { HandoverReports } from './partitions/handover-reports.ts'
-import { findIncompleteFollowers, requestHandovers } from './partitions/handovers.ts'
 import { bootstrapSecurity } from './security/initial-security.ts'
 import { LeaderBalancer } from './partitions/leader-balancer.ts'
 import { updateLogDirState } from './brokers/log-dirs.ts'
 import { applyDefaults, type MaintenanceContext, sweepTokens } from './maintenance.ts'
 import { type ControllerMetrics, computeControllerMetrics, metricsWhenInactive } from './metrics.ts'
 import { electLeaderless, electAfterUnfence } from './partitions/partition-changes.ts'
-import {
-  completeReassignments,
-  ReassignmentHandovers,
-} from './reassignments/reassignment-handovers.ts'
-import { decideRequest, mayReplaceLeaders, recordsOf } from './requests.ts'
+import { decideRequest } from './requests.ts'
 import {
   type FenceTrigger,
   type WriteTrigger,
@@ -92,7 +84,6 @@ const stallFractionOfSession = 1 / 4
 
 const maintenanceTrigger: WriteTrigger = { kind: 'maintenance' }
 const failoverTrigger: WriteTrigger = { kind: 'failover' }
-const handoverTrigger: WriteTrigger = { kind: 'reassignmentHandover' }
 
 type Responder = Omit<DelayedResponse, 'response'>
 
@@ -104,8 +95,6 @@ type Responder = Omit<DelayedResponse, 'response'>
  * 2. The controller replays the records into the view and appends them to the metadata log. Steps 1
  *    and 2 are one operation (operation-queue.ts), so the next request sees their result.
  * 3. The response is delayed until the quorum has committed the records.
- *
- * A request that would replace a working leader first waits for its handover (handovers.ts).
  *
  * A controller that loses leadership discards its view and fails the delayed responses; nothing is
  * rolled back. Its successor starts from the committed metadata, which includes all work in
@@ -173,14 +162,6 @@ export class Controller {
       ...initialTermState(epoch, image, this.#config, this.#clock.monotonicMs()),
       operations: new OperationQueue(this.#clock, () => term.pendingEnd, this.#unfinished),
       auditHeaders: new AuditHeaderBuilder(this.#clock, this.#log, this.#observations, epoch),
-      reassignmentHandovers: new ReassignmentHandovers(
-        this.#clock,
-        () => this.#term === term && this.#index.awaitingHandover.size > 0,
-        onDone =>
-          term.operations.run(
-            this.#writeAfterHandovers(term, handoverTrigger, completeReassignments, onDone),
-          ),
-      ),
     }
     this.#term = term
     const records = bootstrapSecurity(this.#cluster(term))
@@ -188,7 +169,6 @@ export class Controller {
     for (const plan of [controllerSettingsRecords, initialConfigRecords])
       this.#write(term, maintenanceTrigger, { records: plan(this.#cluster(term)) })
     this.#completeFailover(term)
-    term.reassignmentHandovers.scheduleIfNeeded()
     this.#schedule()
   }
 
@@ -204,7 +184,6 @@ export class Controller {
     this.#unfinished.clear()
     if (term === null) return
     term.cancelFailoverTimer?.()
-    term.reassignmentHandovers.stop()
     term.operations.stop()
     term.waiters.failAll()
   }
@@ -262,36 +241,8 @@ export class Controller {
   }
 
   *#serve(term: Term, command: Command, responder: Responder): Steps {
-    const handovers = mayReplaceLeaders(command)
-      ? yield* requestHandovers(this.#cluster(term), term.sessions, cluster =>
-          recordsOf(
-            isolateDecision(
-              command.kind,
-              this.#logEvent,
-              decideRequest(cluster, this.#mutations, command),
-            ),
-          ),
-        )
-      : null
-    if (handovers === null) return yield* this.#execute(term, command, null, responder)
-    const { operations } = term
-    const requestedMs = this.#clock.monotonicMs()
-    const execute = (reports: HandoverReports) => this.#execute(term, command, reports, responder)
-    const resume = (reports: HandoverReports): void => {
-      if (this.#term !== term) return responder.reject(notController())
-      operations.runRequest(operations.withReports(reports, requestedMs, execute), responder.reject)
-    }
-    handovers.then(resume).catch(responder.reject)
-  }
-
-  *#execute(
-    term: Term,
-    command: Command,
-    reports: HandoverReports | null,
-    responder: Responder,
-  ): Steps {
     const { kind } = command
-    const steps = this.#decide(term, command, reports)
+    const steps = this.#decide(term, command)
     const decision = yield* isolateDecision(kind, this.#logEvent, steps)
     // The first tiered topic also creates `tier`, the cluster's tiered storage state.
     if (term.view.tier === null && decision.records.some(requiresTier))
@@ -323,11 +274,6 @@ export class Controller {
    */
   peersUnresponsive(suspects: PeerObservations['suspects']): void {
     this.#observations.suspects = new Map(suspects)
-    this.fenceUnreachable()
-  }
-
-  /** Call this again when a broker turns out not to need its full session. */
-  fenceUnreachable(): void {
     this.#term?.operations.run(() => this.#fenceUnreachable())
   }
 
@@ -342,8 +288,8 @@ export class Controller {
     this.#brokenLinks.delete(nodeId)
   }
 
-  #cluster(term: Term, reports: HandoverReports | null = null): Cluster {
-    const cluster: Cluster = {
+  #cluster(term: Term): Cluster {
+    return {
       image: term.view,
       index: this.#index,
       declinedLeaderships: this.#declinedLeaderships,
@@ -354,7 +300,6 @@ export class Controller {
       wallMs: () => this.#clock.wallMs(),
       nextOffset: this.#log.nextOffset,
       replicaReports: term.replicaReports,
-      suspendedLeaders: term.suspendedLeaders,
       isUnreachable: id =>
         this.#disconnected.has(id) || this.#observations.suspects.has(id) || term.expired.has(id),
       hasContacted: id => term.sessions.hasContacted(id, term.view.brokers.get(id)?.epoch),
@@ -363,52 +308,18 @@ export class Controller {
       damagedReplicasOf: id => term.sessions.damagedReplicasOf(id),
       isBeingRemovedFromIsrs: id =>
         this.#unfinished.isBeingRemovedFromIsrs(id, term.view.brokers.get(id)?.epoch),
-      isRestarting: id =>
-        term.view.brokers.get(id)?.fenced === true &&
-        term.sessions.hasRestartedCleanly(id, this.#clock.monotonicMs()),
-      incompleteFollowers: (...partition) =>
-        findIncompleteFollowers(cluster, term.sessions, reports, partition),
+      isPreviousRelease: id => term.sessions.handoverReportsOf(id) !== undefined,
     }
-    return cluster
   }
 
-  *#decide(
-    term: Term,
-    command: Command,
-    reports: HandoverReports | null,
-  ): Steps<Decision<ResponseOf<RequestKind>>> {
+  *#decide(term: Term, command: Command): Steps<Decision<ResponseOf<RequestKind>>> {
     if (command.kind === 'registerBroker') return yield* this.#register(term, command.request)
     if (command.kind === 'heartbeat') return this.#heartbeat(term, command.request)
-    return yield* decideRequest(this.#cluster(term, reports), this.#mutations, command)
+    return yield* decideRequest(this.#cluster(term), this.#mutations, command)
   }
 
-  /** Writes a leader change that no request waits for, after the handovers that it needs. */
-  *#writeAfterHandovers(
-    term: Term,
-    trigger: WriteTrigger,
-    plan: (cluster: Cluster) => Steps<readonly MetadataRecord[]>,
-    onDone?: () => void,
-  ): Steps {
-    const write = (reports: HandoverReports | null): Steps =>
-      this.#writePlan(term, trigger, plan(this.#cluster(term, reports)), onDone)
-    const handovers = yield* requestHandovers(this.#cluster(term), term.sessions, plan)
-    if (handovers === null) return yield* write(null)
-    const clock = this.#clock
-    const requestedMs = clock.monotonicMs()
-    const resume = (reports: HandoverReports): void =>
-      term.operations.run(term.operations.withReports(reports, requestedMs, write))
-    // The node's clock routes an error to its fail-stop handler.
-    void handovers.then(reports => clock.wakeAt(clock.monotonicMs(), () => resume(reports)))
-  }
-
-  *#writePlan(
-    term: Term,
-    trigger: WriteTrigger,
-    plan: Steps<readonly MetadataRecord[]>,
-    onDone?: () => void,
-  ): Steps {
+  *#writePlan(term: Term, trigger: WriteTrigger, plan: Steps<readonly MetadataRecord[]>): Steps {
     yield* this.#writeInSteps(term, trigger, { records: yield* plan })
-    onDone?.()
   }
 
   *#register(
@@ -428,8 +339,6 @@ export class Controller {
     const registered = registerBroker(this.#cluster(term), request)
     const { brokerEpoch } = registered.response
     this.#renewSession(term, brokerId, brokerEpoch)
-    if (previous !== undefined && isCleanRestart(previous, request))
-      term.sessions.recordCleanRestart(brokerId, this.#clock.monotonicMs())
     return registered
   }
 
@@ -439,6 +348,7 @@ export class Controller {
     if (before?.epoch === brokerEpoch) {
       const isFirst = !term.sessions.hasContacted(brokerId, brokerEpoch)
       this.#renewSession(term, brokerId, brokerEpoch, metadataOffset)
+      term.sessions.reportHandovers(request)
       const records = updateLogDirState(this.#cluster(term), before, request.logDirState)
       if (records.length > 0) this.#write(term, { kind: 'logDirState', request }, { records })
       applyDefaults(this.#maintenance(term), before, request.settings)
@@ -480,11 +390,6 @@ export class Controller {
   #fence(brokerId: BrokerId, fenceTrigger: FenceTrigger): void {
     const term = this.#term
     if (term === null) return
-    if (
-      fenceTrigger !== 'sessionTimeout' &&
-      needsFullSession(this.#cluster(term), brokerId) !== 'no'
-    )
-      return
     term.sessions.end(brokerId)
     const step = fenceBroker(this.#cluster(term), brokerId)
     if (step.records.length === 0) return
@@ -570,10 +475,17 @@ export class Controller {
     if (nowMs >= term.nextRebalanceMs && this.#term === term) {
       term.nextRebalanceMs = nowMs + this.#config.leaderImbalanceCheckIntervalMs
       const round = term.rebalanceCount++
-      const plan = (cluster: Cluster) => rebalanceLeaders(cluster, round)
-      term.operations.run(this.#writeAfterHandovers(term, { kind: 'rebalance' }, plan))
+      term.operations.run(this.#rebalance(term, round))
     }
     this.#schedule(nowMs)
+  }
+
+  *#rebalance(term: Term, round: number): Steps {
+    yield* this.#writePlan(
+      term,
+      { kind: 'rebalance' },
+      rebalanceLeaders(this.#cluster(term), round),
+    )
   }
 
   #fenceExpired(term: Term, asOfMs: number): void {

@@ -1,6 +1,4 @@
 import { type Clock, ClusterError, type Offset, SerialJob, type Steps } from '@trimaran/common'
-import { handoverTimeouts } from '@trimaran/metadata'
-import { HandoverReports } from './partitions/handover-reports.ts'
 import { leadershipLost, notController } from './term.ts'
 import type { UnfinishedChanges } from './unfinished-changes.ts'
 
@@ -24,7 +22,6 @@ const asOneStep = (operation: () => void): Iterator<void> => ({
  * would wait for one of them per step.
  */
 export class OperationQueue {
-  readonly #clock: Clock
   readonly #job: SerialJob
   readonly #pendingEnd: () => Offset
   readonly #requests = new Set<QueuedRequest>()
@@ -39,7 +36,6 @@ export class OperationQueue {
     unfinished: Pick<UnfinishedChanges, 'isEmpty'>,
   ) {
     this.#unfinished = unfinished
-    this.#clock = clock
     this.#pendingEnd = pendingEnd
     // A step can be as long as a whole entry. A request for one topic takes at most three.
     this.#job = new SerialJob(clock, { name: 'controller', isUrgent: true, untimedSteps: 3 })
@@ -72,25 +68,6 @@ export class OperationQueue {
     if (next === undefined || this.#hasAdmitted || !this.#unfinished.isEmpty) return
     this.#hasAdmitted = true
     this.#job.run(this.#serveClient(next))
-  }
-
-  /**
-   * Returns an operation that uses handover reports. If they expire while it is queued, it gets
-   * none, and so replaces no working leader. If they expire while it runs, it stops yielding, to
-   * complete while the leaders still delay their acknowledgements.
-   */
-  withReports(
-    reports: HandoverReports,
-    requestedMs: number,
-    operate: (reports: HandoverReports) => Steps,
-  ): Steps {
-    const clock = this.#clock
-    const expiryMs = requestedMs + handoverTimeouts.requestTimeoutMs
-    const isQueued = !this.#job.isIdle
-    return (function* () {
-      if (isQueued && clock.monotonicMs() > expiryMs) return yield* operate(new HandoverReports())
-      for (const _ of operate(reports)) if (clock.monotonicMs() < expiryMs) yield
-    })()
   }
 
   /** The outcome of a request that has appended entries is unknown, because they may commit. */

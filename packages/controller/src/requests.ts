@@ -6,7 +6,7 @@ import {
 } from './administration.lazy.ts'
 import { alterPartition } from './partitions/alter-partition.ts'
 import { unregisterBroker } from './brokers/brokers.ts'
-import type { Cluster, Command, Decision, ChangeStep } from './cluster.ts'
+import type { Cluster, Command, Decision } from './cluster.ts'
 import { alterConfigs } from './configs/configs.ts'
 import { replicasDeleted } from './topics/deletion.ts'
 import { electLeaders, reportReplicas } from './partitions/elections.ts'
@@ -20,18 +20,6 @@ import { createPartitions, createTopics, deleteTopics } from './topics/topics.ts
 
 /** Registrations and heartbeats change the broker's session, so the controller handles them. */
 type StatelessCommand = Exclude<Command, { readonly kind: 'registerBroker' | 'heartbeat' }>
-
-/** True for the requests that can replace a working leader. Their handlers have no side effects. */
-export function mayReplaceLeaders(
-  command: Command,
-): command is Extract<
-  Command,
-  { readonly kind: 'electLeaders' | 'alterPartitionReassignments' | 'unregisterBroker' }
-> {
-  if (command.kind === 'electLeaders')
-    return command.request.kind === 'preferred' && command.request.skipsHandover !== true
-  return command.kind === 'alterPartitionReassignments' || command.kind === 'unregisterBroker'
-}
 
 /** Routes a request to its handler. */
 export function* decideRequest(
@@ -61,10 +49,7 @@ export function* decideRequest(
     case 'alterMirrors':
       return alterMirrors(cluster, command.request)
     case 'electLeaders':
-      return yield* electLeaders(
-        command.request.skipsHandover ? { ...cluster, incompleteFollowers: () => [] } : cluster,
-        command.request,
-      )
+      return yield* electLeaders(cluster, command.request)
     case 'alterPartitionReassignments':
       return alterPartitionReassignments(cluster, command.request)
     case 'unregisterBroker':
@@ -87,8 +72,4 @@ export function* decideRequest(
     default:
       return decideSecurity(cluster, command.kind, command.request)
   }
-}
-
-export function* recordsOf(decision: Steps<ChangeStep>): Steps<ChangeStep['records']> {
-  return (yield* decision).records
 }

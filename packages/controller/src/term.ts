@@ -12,9 +12,7 @@ import { BrokerSessions } from './brokers/broker-sessions.ts'
 import type { Cluster, ControllerConfig } from './cluster.ts'
 import { isNewCluster } from './configs/format-version.ts'
 import type { OperationQueue } from './operation-queue.ts'
-import type { ReassignmentHandovers } from './reassignments/reassignment-handovers.ts'
 import { ReplicaReports } from './partitions/replica-reports.ts'
-import { SuspendedLeaders } from './brokers/suspended-leaders.ts'
 import type { AuditHeaderBuilder } from './events/audit-header-builder.ts'
 
 export type RequestKind = keyof ControllerRequests
@@ -41,8 +39,6 @@ export interface Term {
   readonly operations: OperationQueue
   readonly sessions: BrokerSessions
   readonly replicaReports: ReplicaReports
-  readonly suspendedLeaders: SuspendedLeaders
-  readonly reassignmentHandovers: ReassignmentHandovers
   /** Builds the audit header of each metadata log entry, for the cluster's event journal. */
   readonly auditHeaders: AuditHeaderBuilder
   /**
@@ -93,12 +89,11 @@ export function initialTermState(
   image: Image,
   config: ControllerConfig,
   nowMs: number,
-): Omit<Term, 'auditHeaders' | 'operations' | 'reassignmentHandovers'> {
+): Omit<Term, 'auditHeaders' | 'operations'> {
   const sessions = new BrokerSessions(config.sessionTimeoutMs)
   for (const broker of image.brokers.values()) {
     if (broker.fenced) continue
     sessions.grant(broker.id, broker.epoch, nowMs)
-    sessions.recordElection(broker.id, image.endOffset - 1)
   }
   return {
     epoch,
@@ -106,7 +101,6 @@ export function initialTermState(
     isBootstrapping: isNewCluster(image),
     sessions,
     replicaReports: new ReplicaReports(),
-    suspendedLeaders: new SuspendedLeaders(),
     expired: new Set(),
     hasCompletedFailover: false,
     failoverDeadlineMs: nowMs + firstHeartbeatsMaxMs,
@@ -133,7 +127,7 @@ export function trackAppendedRecord(
   record: MetadataRecord,
   offset: Offset,
 ): void {
-  const { image, replicaReports, suspendedLeaders } = cluster
+  const { image, replicaReports } = cluster
   if (record.kind === 'registerBroker') {
     const epoch: number = record.brokerEpoch
     assert(epoch === offset, 'a broker epoch must equal the offset of its registration')
@@ -141,13 +135,10 @@ export function trackAppendedRecord(
   if (record.kind === 'unregisterBroker') sessions.end(record.brokerId)
   if (record.kind === 'removeTopic') {
     replicaReports.discardTopic(image, record.topicId)
-    suspendedLeaders.discardTopic(record.topicId)
   }
   if (record.kind !== 'partitionChange') return
   const { topicId, partition, leader = noLeader } = record
   if (leader !== noLeader) {
     replicaReports.discard(topicId, partition)
-    sessions.recordElection(leader, offset)
   }
-  suspendedLeaders.onChange(cluster, record)
 }

@@ -5,7 +5,6 @@ export type { ElectionBlocker } from './partitions/election-blocker.ts'
 export { deltaBetweenInSteps } from './image/delta-between.ts'
 export { Delta } from './image/delta.ts'
 export * from './features.ts'
-export * from './partitions/handover.ts'
 export * from './image/image-types.ts'
 export {
   compareMaps,

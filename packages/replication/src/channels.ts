@@ -21,8 +21,6 @@ export interface ControllerChannel {
     request: ControllerRequests[K]['request'],
     timeoutMs?: number,
   ): Promise<ControllerRequests[K]['response']>
-  /** Returns false while this node knows no active controller. */
-  hasController?(): boolean
 }
 
 /** Followers fetch from a leader broker: many partitions in one request, long-polled. */
@@ -148,8 +146,6 @@ export interface ReplicaFetchResult {
   readonly errorCode: number
   readonly leaderEpoch: LeaderEpoch
   readonly highWatermark: Offset
-  /** The leader's `Partition.acksOneEndOffset`, or 0 if the high watermark has reached it. */
-  readonly acksOneEndOffset: Offset
   /** The leader's `Partition.syncEndOffset`. Releases before 0.8.0 neither send nor obey it. */
   readonly syncEndOffset: Offset
   readonly logStartOffset: Offset

@@ -8,6 +8,12 @@ import type { PartitionImage } from '@trimaran/metadata'
 export type IsrState =
   | { readonly kind: 'committed'; readonly isr: ReadonlySet<BrokerId> }
   | {
+      /** The ISR stays, and the list of incomplete replicas changes. */
+      readonly kind: 'pendingIncomplete'
+      readonly isr: ReadonlySet<BrokerId>
+      readonly incomplete: readonly BrokerId[]
+    }
+  | {
       readonly kind: 'pendingShrink'
       readonly isr: ReadonlySet<BrokerId>
       readonly removing: ReadonlySet<BrokerId>
@@ -47,6 +53,7 @@ export function maximalIsr(state: IsrState): ReadonlySet<BrokerId> {
 export function proposedIsr(state: IsrState): readonly BrokerId[] {
   switch (state.kind) {
     case 'committed':
+    case 'pendingIncomplete':
       return [...state.isr]
     case 'pendingShrink':
       return [...state.isr].filter(id => !state.removing.has(id))

@@ -17,13 +17,6 @@ export interface LeaderLease {
   isValid(sinceMs?: number): boolean
   /** Resolves with false if there is no such confirmation within `timeoutMs`. */
   whenValid(timeoutMs: number, sinceMs?: number): Promise<boolean>
-  /**
-   * Like `isValid`, but the voters must also have agreed not to fence this broker before its
-   * session expires. That agreement lasts until `releaseSession`.
-   */
-  holdsSession(sinceMs?: number): boolean
-  releaseSession(): void
-  onRenewal(listener: () => void): void
 }
 
 /** The lease of a broker that runs without failure detection. */
@@ -31,7 +24,4 @@ export const permanentLease: LeaderLease = {
   isRequired: false,
   isValid: () => true,
   whenValid: () => Promise.resolve(true),
-  holdsSession: () => true,
-  releaseSession: () => {},
-  onRenewal: () => {},
 }

@@ -58,11 +58,6 @@ export class Partition implements HostedPartition {
   isFlushing = false
   /** The end of the last batch that this process acknowledged with acks=1 as the leader. */
   acknowledgedEndOffset: Offset = 0
-  /**
-   * No leader has acknowledged a record with acks=1 that is both uncommitted and above this offset.
-   * Followers learn it from the leader, so that a new leader knows what its successor must have.
-   */
-  acksOneEndOffset: Offset
   /** On the leader: no record from this offset on was written with acks=all. */
   acksAllEndOffset: Offset = 0
   /**
@@ -109,7 +104,6 @@ export class Partition implements HostedPartition {
     this.config = options.config
     this.mayHaveLostRecords = this.isHighWatermarkFromCheckpoint = log.sizeBytes > 0
     // The log does not record `acks`, so any stored record may have been acknowledged.
-    this.acksOneEndOffset = log.logEndOffset
     // The previous process may have been killed before an fsync that the leader had asked for.
     if (this.config.syncsOnOneMachine === true && log.syncedEndOffset < log.logEndOffset)
       this.syncEndOffset = log.logEndOffset

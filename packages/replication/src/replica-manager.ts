@@ -30,7 +30,7 @@ import { ImminentFetches } from './imminent-fetches.ts'
 import { createServices, type ManagerServices, startTieringIfUsed } from './create-services.ts'
 import { connectLogDirs } from './jbod.lazy.ts'
 import { RecordDeletions } from './leader/delete-records.ts'
-import { Handovers, type LastCopyCounts } from './leader/handovers.ts'
+import { LastCopies, type LastCopyCounts } from './leader/last-copies.ts'
 import { LeaderSide } from './leader/leader-side.ts'
 import { Markers } from './leader/markers.ts'
 import { Produces } from './leader/produce.ts'
@@ -85,7 +85,7 @@ export class ReplicaManager {
   readonly reads: ConsumerReads
   readonly replicaFetches: ReplicaFetches
   readonly recordDeletions: RecordDeletions
-  readonly handovers: Handovers
+  readonly lastCopies: LastCopies
   /** Serves DescribeLogDirs and AlterReplicaLogDirs. */
   readonly logDirs: () => LogDirRequests
   readonly #options: ReplicaManagerOptions
@@ -147,7 +147,7 @@ export class ReplicaManager {
       sliceStepsMax: options.replicasPerTurn ?? Infinity,
       onSliceEnd: () => void this.#followerSide.send(),
     })
-    this.handovers = new Handovers(context, () => this.#changes.isIdle)
+    this.lastCopies = new LastCopies(context, this.#leaderSide.acks)
     this.#deletedTopics = new DeletedTopics(context, logs)
     this.#missing = new MissingRecords(context, logs)
     this.#leaderless = new LeaderlessReplicas(context, logs)
@@ -472,14 +472,14 @@ export class ReplicaManager {
 
   /** Warns of replicas that await repair, lack their oldest segments, or have no successor. */
   warnings(): string[] {
-    return this.warningsWith(runToCompletion(this.handovers.countLastCopies()))
+    return this.warningsWith(runToCompletion(this.lastCopies.count()))
   }
 
   warningsWith(lastCopies: LastCopyCounts): string[] {
     const { brokerId, missingPrefixes } = this.#context
     return missingPrefixWarnings(brokerId, missingPrefixes).concat(
       this.#health?.warnings() ?? [],
-      this.handovers.warnings(lastCopies),
+      this.lastCopies.warnings(lastCopies),
       this.tiering?.warnings(this.#options.logs.strayDirectories()) ?? [],
     )
   }

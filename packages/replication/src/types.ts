@@ -27,6 +27,7 @@ import type { Image } from '@trimaran/metadata'
 import type { BatchHeader, TransactionGuard } from '@trimaran/protocol'
 import type { RecordMemory } from '@trimaran/protocol/connection'
 import type { ControllerChannel, CopyCheckChannel, ReplicaFetchChannel } from './channels.ts'
+import type { IsrState } from './isr.ts'
 import type { LeaderLease } from './leader-lease.ts'
 import type { ReplicationMetrics } from './reporting/metrics.ts'
 import type { PeerReachability } from './peer-reachability.ts'
@@ -122,6 +123,8 @@ export interface ReplicaConfig {
     topicName: string,
     header: { readonly isControl: boolean; readonly isTransactional?: boolean },
   ): boolean
+  /** acks.one.wait.for.followers (true) */
+  readonly acksOneWaitsForFollowers?: boolean
   /** replica.lag.time.max.ms (30000) */
   readonly replicaLagTimeMaxMs: number
   /** replica.fetch.wait.max.ms (500) */
@@ -219,7 +222,7 @@ export interface HostedPartition {
   readonly leaderEpoch: LeaderEpoch
   /** The ISR that the controller has committed, without a pending change. */
   readonly isr: readonly BrokerId[]
-  readonly isrState: 'committed' | 'pendingShrink' | 'pendingExpand'
+  readonly isrState: IsrState['kind']
   readonly replicas: readonly BrokerId[]
   /** The smaller of min.insync.replicas and the replication factor. */
   readonly effectiveMinIsr: number

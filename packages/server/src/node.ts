@@ -21,15 +21,9 @@ import {
 } from '@trimaran/broker'
 import type { ControllerChannel } from '@trimaran/broker'
 import { MetricsRegistry } from '@trimaran/common/metrics'
-import { Controller, type PrepareHandover } from '@trimaran/controller'
+import { Controller } from '@trimaran/controller'
 import type { BrokerLogs } from '@trimaran/log'
-import {
-  type Delta,
-  handoverTimeouts,
-  type Image,
-  MetadataLoader,
-  Settings,
-} from '@trimaran/metadata'
+import { type Delta, type Image, MetadataLoader, Settings } from '@trimaran/metadata'
 import { CloseConnection, type ConnectionContext } from '@trimaran/protocol/connection'
 import { RaftDriver, type RaftListener } from '@trimaran/raft'
 import { memoryBudgets, replicationBudgets } from '@trimaran/runtime/memory-budgets'
@@ -308,11 +302,10 @@ export class ClusterNode {
   /**
    * Transfers partition leadership, closes the logs cleanly and resigns as quorum leader. Requests
    * are served until the transfer is complete. Pass `handOver: false` to skip the transfer when all
-   * nodes stop together. It still happens if a leader may have the only copy of acks=1 records, so
-   * that the controller learns which replicas must not lead after the restart.
+   * nodes stop together.
    */
   shutdown({ handOver = true }: { readonly handOver?: boolean } = {}): Promise<void> {
-    this.#stopping ??= this.#shutdown(handOver || this.#peerMonitor.fullSessions.isRequestedByAny)
+    this.#stopping ??= this.#shutdown(handOver)
     return this.#stopping
   }
 
@@ -467,14 +460,9 @@ export class ClusterNode {
 
   #createController(settings: Settings): Controller {
     const parts = { raft: this.raft, clock: this.#ports.clock, addresses: this.#addresses }
-    const fullSessions = () => this.#peerMonitor.fullSessions
-    const config = buildControllerConfig(this.#options.config, settings, parts, fullSessions)
-    const prepareHandover: PrepareHandover = (id, request) =>
-      id === this.#options.config.nodeId
-        ? servePeerRequest(this.#peerServices, id, 'prepareHandover', request)
-        : this.#rpc.request(id, 'prepareHandover', request, handoverTimeouts.requestTimeoutMs)
+    const config = buildControllerConfig(this.#options.config, settings, parts)
     const ports = { ...withLogger(this.#ports, 'controller'), log: this.#metadataLog }
-    return new Controller({ ...ports, config: { ...config, prepareHandover } })
+    return new Controller({ ...ports, config })
   }
 
   #createEndpoint(settings: Settings, metrics: BrokerMetrics): ControllerEndpoint {
@@ -534,7 +522,6 @@ export class ClusterNode {
       },
       leaderChanged: (_epoch, leaderId) => {
         if (leaderId !== this.#options.config.nodeId) this.#activation.rejectWaiting()
-        this.#peerMonitor.fullSessions.onLeaderChanged(leaderId)
         this.#channel.leaderChanged(leaderId)
         if (leaderId !== null) this.broker?.onActiveControllerChange()
       },

@@ -135,6 +135,7 @@ export class LargeCluster {
         recovering: false,
         shrinkReason: null,
         successor: null,
+        incomplete: null,
       })
       byLeader.set(leader, items)
     }

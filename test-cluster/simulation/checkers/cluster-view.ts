@@ -30,7 +30,7 @@ export interface ReplicaView {
     readonly hasEnoughReplicas: boolean
     readonly followerProgress: readonly { brokerId: BrokerId; logEndOffset: Offset }[]
     readonly isrState:
-      | { readonly kind: 'committed'; readonly isr: ReadonlySet<BrokerId> }
+      | { readonly kind: 'committed' | 'pendingIncomplete'; readonly isr: ReadonlySet<BrokerId> }
       | {
           readonly kind: 'pendingShrink'
           readonly isr: ReadonlySet<BrokerId>

@@ -242,6 +242,7 @@ const shareStateConfig = (settings: Settings): ShareStateConfig => ({
 })
 
 const replicationConfig = (settings: Settings): BrokerConfig['replication'] => ({
+  acksOneWaitsForFollowers: settings.boolean('acks.one.wait.for.followers'),
   replicaLagTimeMaxMs: settings.number('replica.lag.time.max.ms'),
   replicaFetchWaitMaxMs: settings.number('replica.fetch.wait.max.ms'),
   replicaFetchIdleWaitMs: idleFetchWaitMs(settings),

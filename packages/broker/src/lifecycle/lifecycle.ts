@@ -15,8 +15,6 @@ import {
   type ControllerRequests,
   type DiskReport,
   type DiskStall,
-  type HandoverReport,
-  handoverTimeouts,
   type Image,
   isBrokerActive,
   type LogDirState,
@@ -67,8 +65,8 @@ export interface LifecycleOptions {
   readonly logDirState?: () => LogDirState
   /** The replicas that must not win a preferred election. */
   readonly damagedReplicas?: () => TopicPartitions
-  /** Returns null while it is not ready. `remainingMs` limits its wait for successors. */
-  readonly prepareShutdown?: (remainingMs: number) => readonly HandoverReport[] | null
+  /** Returns false while a partition waits for a successor, which it does only if `mayWait`. */
+  readonly prepareShutdown?: (mayWait: boolean) => boolean
   /** `stall` is set while disk I/O is not completing. Heartbeats report it to the controller. */
   readonly hungDisk?: { readonly stall: DiskStall | null } | undefined
   /** True while the node cannot serve clients, so that its partitions should fail over. */
@@ -98,6 +96,11 @@ const heartbeatsPerSession = 3
  * have caught up.
  */
 const shutdownHeartbeatIntervalMs = 25
+/**
+ * How long a stopping leader waits for a successor. With a working controller, that leaves half of
+ * a container's default grace period of ten seconds for closing the logs.
+ */
+const successorWaitMaxMs = 5_000
 /**
  * After this time without progress, the broker stops even if it still leads partitions, and is
  * fenced. Kafka retries 3 times for 5 s.
@@ -372,16 +375,15 @@ export class BrokerLifecycle {
     return true
   }
 
-  /** Returns null unless the next heartbeat should request the controlled shutdown. */
-  #shutdownReports(): readonly HandoverReport[] | null {
-    if (this.#state !== 'pendingControlledShutdown') return null
-    const { clock, prepareShutdown = () => [], registration } = this.#options
+  /** True if the next heartbeat should request the controlled shutdown. */
+  #isReadyToShutDown(): boolean {
+    if (this.#state !== 'pendingControlledShutdown') return false
+    const { clock, prepareShutdown = () => true, registration } = this.#options
     const elapsedMs = clock.monotonicMs() - this.#shutdownStartMs
     const mayLead = !this.#fenced && isBrokerActive(this.#image?.brokers.get(registration.brokerId))
-    if (!mayLead) return []
-    const reports = prepareShutdown(handoverTimeouts.shutdownWaitMs - elapsedMs)
-    if (reports === null) this.#successorWaitMs = elapsedMs
-    return reports
+    if (!mayLead || prepareShutdown(elapsedMs < successorWaitMaxMs)) return true
+    this.#successorWaitMs = elapsedMs
+    return false
   }
 
   async #heartbeat(): Promise<boolean> {
@@ -390,7 +392,6 @@ export class BrokerLifecycle {
     const diskStall = this.#options.hungDisk?.stall ?? null
     const logDirState = this.#options.logDirState?.() ?? null
     const damagedReplicas = this.#options.damagedReplicas?.() ?? []
-    const shutdownReports = this.#shutdownReports()
     const response = await controller.request(
       'heartbeat',
       {
@@ -398,8 +399,8 @@ export class BrokerLifecycle {
         brokerEpoch,
         metadataOffset: this.#image?.endOffset ?? 0,
         wantFence: this.#options.wantsFencing?.() ?? false,
-        wantShutDown: shutdownReports !== null,
-        handoverReports: shutdownReports ?? [],
+        wantShutDown: this.#isReadyToShutDown(),
+        handoverReports: null,
         settings: registration.settings ?? null,
         disk: this.#options.diskReport?.() ?? null,
         diskStall,

@@ -29,8 +29,9 @@ export const labNodes = 3
  */
 export const labSettings = {
   'test.faults': 'true',
-  // Without fast failure detection, an isolated leader keeps acknowledging acks=1 writes, as in
-  // Kafka, which the lessons demonstrate. Killed nodes still fail over at once.
+  // An isolated leader keeps acknowledging acks=1 writes until its session expires, as in Kafka,
+  // which the lessons demonstrate. Killed nodes still fail over at once.
+  'acks.one.wait.for.followers': 'false',
   'silence.detection.enable': 'false',
   'disconnect.detection.enable': 'true',
   'broker.session.timeout.ms': '3000',

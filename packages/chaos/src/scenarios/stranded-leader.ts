@@ -14,7 +14,8 @@ export const strandedLeader: Scenario = {
     'all nodes but one leader are paused; it continues alone and is killed as the others resume',
   needs: ['kill', 'pause'],
   settings: {
-    // With fast failure detection, an isolated leader does not acknowledge acks=1 writes.
+    // By default, an isolated leader does not acknowledge acks=1 writes.
+    'acks.one.wait.for.followers': 'false',
     'silence.detection.enable': 'false',
     'disconnect.detection.enable': 'true',
     // Up to 64 fetches of a follower wait one after another, and all must expire during the pause.

@@ -1,6 +1,5 @@
-import type { BrokerEpoch, BrokerId, Offset } from '@trimaran/common'
-import type { DiskStall, TopicPartitions } from '@trimaran/metadata'
-import type { HandoverReports } from '../partitions/handover-reports.ts'
+import { type BrokerEpoch, type BrokerId, type Offset, partitionKey } from '@trimaran/common'
+import type { ControllerRequests, DiskStall, TopicPartitions } from '@trimaran/metadata'
 
 interface Session {
   readonly epoch: BrokerEpoch
@@ -20,12 +19,8 @@ interface Session {
   diskStall?: DiskStall | null
   hasFullDisk?: boolean
   damagedReplicas?: TopicPartitions | undefined
-  /** When the broker registered, if that followed a clean shutdown. */
-  cleanRestartMs?: number
-  /** The reports that came with the broker's request to shut down. */
-  shutdownReports?: HandoverReports | null
-  /** The offset of the last entry that may have made the broker a leader. */
-  electedOffset?: Offset
+  /** Only for a broker of 0.7.0: the incomplete followers that it reported, by partition key. */
+  handoverReports?: ReadonlyMap<string, readonly BrokerId[]> | undefined
 }
 
 /**
@@ -102,36 +97,16 @@ export class BrokerSessions {
     return this.#sessions.get(brokerId)?.damagedReplicas
   }
 
-  recordCleanRestart(brokerId: BrokerId, nowMs: number): void {
+  reportHandovers({ brokerId, handoverReports }: ControllerRequests['heartbeat']['request']): void {
     const session = this.#sessions.get(brokerId)
-    if (session !== undefined) session.cleanRestartMs = nowMs
+    if (session === undefined || !handoverReports) return
+    session.handoverReports = new Map(
+      handoverReports.map(each => [partitionKey(each.topicId, each.partition), each.followers]),
+    )
   }
 
-  /** True for one session timeout after a registration that followed a clean shutdown. */
-  hasRestartedCleanly(brokerId: BrokerId, nowMs: number): boolean {
-    const restartMs = this.#sessions.get(brokerId)?.cleanRestartMs ?? -Infinity
-    return nowMs - restartMs < this.#sessionTimeoutMs
-  }
-
-  recordElection(brokerId: BrokerId, offset: Offset): void {
-    const session = this.#sessions.get(brokerId)
-    if (session === undefined) return
-    session.electedOffset = offset
-    session.shutdownReports = null
-  }
-
-  /**
-   * Stores the reports of a stopping broker, which it made at `metadataOffset`. They are ignored
-   * if it has been elected since, because they may then omit a partition.
-   */
-  reportShutdown(brokerId: BrokerId, metadataOffset: Offset, reports: HandoverReports): void {
-    const session = this.#sessions.get(brokerId)
-    if (session !== undefined && metadataOffset > (session.electedOffset ?? -1))
-      session.shutdownReports = reports
-  }
-
-  shutdownReportsOf(brokerId: BrokerId): HandoverReports | null {
-    return this.#sessions.get(brokerId)?.shutdownReports ?? null
+  handoverReportsOf(brokerId: BrokerId): Session['handoverReports'] {
+    return this.#sessions.get(brokerId)?.handoverReports
   }
 
   metadataOffset(brokerId: BrokerId): Offset {

@@ -27,8 +27,7 @@ import {
 } from '../cluster.ts'
 import { abandonDeletions, resumeDeletions, suspendDeletions } from '../topics/deletion.ts'
 import type { BrokerSessions } from './broker-sessions.ts'
-import { HandoverReports } from '../partitions/handover-reports.ts'
-import { electsIncompleteReplica } from '../partitions/handovers.ts'
+import { electsIncompleteReplica } from '../partitions/incomplete-replicas.ts'
 import { failOverHungDisk } from './hung-disks.ts'
 import { difference } from './log-dirs.ts'
 import {
@@ -132,10 +131,8 @@ export function* retireIncarnation(
   const lossKind = hasNewDisk ? 'lostReplica' : 'uncleanShutdown'
   const hasLossList = !hasNewDisk && losses?.brokerEpoch === previous.epoch
   const scope = hasLossList ? { isAffected: matchesReportedLosses(cluster, losses) } : {}
-  const isRestarting = (id: BrokerId): boolean =>
-    id === previous.id ? !isUncleanShutdown : cluster.isRestarting(id)
   const records = yield* removeFromLeaderAndIsr(
-    { ...cluster, isRestarting },
+    cluster,
     previous.id,
     hasNewDisk || isUncleanShutdown ? { lossKind, hasNewDisk, isOnReplacedDisk, ...scope } : {},
   )
@@ -205,12 +202,10 @@ function startControlledShutdown(
 ): ChangeStep {
   const broker = cluster.image.brokers.get(brokerId)
   if (broker === undefined || !isBrokerActive(broker)) return { records: [] }
-  // The broker sends new reports if its last ones are outdated.
-  if (sessions.shutdownReportsOf(brokerId) === null) return { records: [] }
   const changes = runToCompletion(
     removeFromLeaderAndIsr(cluster, brokerId, {
       max: partitionsPerStepMax,
-      isStopping: true,
+      incompleteFollowers: sessions.handoverReportsOf(brokerId),
     }),
   )
   return changes.length === partitionsPerStepMax
@@ -235,16 +230,6 @@ export function nextStep(
   return unfinished.kind === 'fence'
     ? fenceBroker(cluster, brokerId)
     : startControlledShutdown(cluster, sessions, brokerId)
-}
-
-function requestShutdown(
-  cluster: Cluster,
-  sessions: BrokerSessions,
-  { brokerId, metadataOffset, handoverReports }: Heartbeat['request'],
-): ChangeStep {
-  if (handoverReports)
-    sessions.reportShutdown(brokerId, metadataOffset, new HandoverReports(handoverReports))
-  return startControlledShutdown(cluster, sessions, brokerId)
 }
 
 /** True if all active brokers have applied everything below `offset`. */
@@ -342,7 +327,8 @@ export function heartbeat(
     return mayExit ? fenceDecision(true) : decisionFor(noChange, false)
   }
   if (request.wantFence) return fenceDecision(false)
-  if (request.wantShutDown) return decisionFor(requestShutdown(cluster, sessions, request), false)
+  if (request.wantShutDown)
+    return decisionFor(startControlledShutdown(cluster, sessions, broker.id), false)
   return decisionFor({ records: failOverHungDisk(cluster, broker.id) }, false)
 }
 

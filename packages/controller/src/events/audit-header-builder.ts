@@ -32,7 +32,7 @@ export type WriteTrigger =
   | { readonly kind: FenceTrigger; readonly brokerId: BrokerId }
   | { readonly kind: 'logDirState'; readonly request: ControllerRequests['heartbeat']['request'] }
   | { readonly kind: 'nextStep'; readonly change: UnfinishedChange }
-  | { readonly kind: 'failover' | 'rebalance' | 'reassignmentHandover' | 'maintenance' }
+  | { readonly kind: 'failover' | 'rebalance' | 'maintenance' }
   | { readonly kind: 'nodeSettings' | 'defaultReplicas' }
 
 /** The part of the metadata log that `AuditHeaderBuilder` uses. */
@@ -261,8 +261,6 @@ export class AuditHeaderBuilder {
         const cause = collector.emit({ kind: 'leaders.rebalanced', about: {}, facts: {} })
         return { reason: 'rebalance', cause }
       }
-      case 'reassignmentHandover':
-        return records.map(record => this.#causeOfHandover(image, record))
       case 'failover':
       case 'nextStep':
         return { reason: 'newController', cause: this.#activationEventId }
@@ -334,12 +332,6 @@ export class AuditHeaderBuilder {
     return wantFence
       ? emitFenced(collector, broker, { reason: 'asked', cause: null })
       : emitStopping(collector, brokerId)
-  }
-
-  #causeOfHandover(image: Image, record: MetadataRecord): RecordCause {
-    const topic = 'topicId' in record ? image.topicsById.get(record.topicId) : undefined
-    const started = this.#recent.last('reassign.started', topic?.name ?? '')
-    return { reason: 'caughtUp', cause: started?.id ?? null }
   }
 
   /** A broker's report either completes a topic deletion or unblocks an election. */

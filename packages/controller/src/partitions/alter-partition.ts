@@ -115,9 +115,14 @@ function decidePartition(
   const error = validateIsrChange(cluster, brokerId, item, partition)
   if (error !== 'NONE') return errorResult(error)
   const isAlive = isAliveIn(cluster)
+  const successor = item.successor ?? null
   const withoutLeader: PartitionChangeOptions = {
     ...defaultChangeOptions(cluster, topic.name, id => id !== brokerId && isAlive(id)),
     lostReplica: brokerId,
+    // A damaged leader names an incomplete successor only if that cannot catch up.
+    ...(successor !== null && {
+      incompleteReplicas: partition.incompleteReplicas?.filter(id => id !== successor),
+    }),
   }
   const requested: PartitionChangeOptions = {
     // Ignore broker sessions: these replicas have fetched from the leader, even if they have not
@@ -125,10 +130,10 @@ function decidePartition(
     ...defaultChangeOptions(cluster, topic.name, isActiveIn(cluster.image)),
     isr: item.newIsr.map(member => member.brokerId),
     recovering: item.recovering,
+    incompleteReplicas: item.incomplete?.replicas,
   }
   const changeOptions = removesItself(brokerId, item) ? withoutLeader : requested
   let record = changePartition(item.topicId, partition, changeOptions)
-  const successor = item.successor ?? null
   if (successor !== null) {
     if (brokerId !== partition.leader || !removesItself(brokerId, item))
       return errorResult('INVALID_REQUEST')

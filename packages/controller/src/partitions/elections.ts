@@ -21,7 +21,7 @@ import {
   success,
   tooManyRecords,
 } from '../cluster.ts'
-import { electsIncompleteReplica } from './handovers.ts'
+import { electsIncompleteReplica } from './incomplete-replicas.ts'
 import {
   changePartition,
   electionsFor,
@@ -99,6 +99,14 @@ function elect(
       'after its repair; run trimaran why to see what the repair needs.'
     return { record: null, outcome: failure('PREFERRED_LEADER_NOT_AVAILABLE', message) }
   }
+  const isPreferredIncomplete =
+    partition.isr.includes(preferred) && partition.incompleteReplicas?.includes(preferred) === true
+  if (kind === 'preferred' && isPreferredIncomplete) {
+    const message =
+      `The preferred leader ${preferred} may lack records that were acknowledged with acks=1. ` +
+      'Try again when that replica has caught up.'
+    return { record: null, outcome: failure('PREFERRED_LEADER_NOT_AVAILABLE', message) }
+  }
   const changeOptions = {
     ...defaultChangeOptions(cluster, topicName),
     preferred: kind === 'preferred',
@@ -113,9 +121,7 @@ function elect(
     return { record: null, outcome: failure('PREFERRED_LEADER_NOT_AVAILABLE', message) }
   }
   if (electsIncompleteReplica(cluster, record)) {
-    const message =
-      `The leader has not confirmed that the preferred leader ${preferred} has every record that ` +
-      'was acknowledged with acks=1. Try again when that replica has caught up.'
+    const message = `The leader ${partition.leader} runs release 0.7.0. Try again after its upgrade.`
     return { record: null, outcome: failure('PREFERRED_LEADER_NOT_AVAILABLE', message) }
   }
   if (leader === noLeader) {
@@ -174,7 +180,7 @@ const rebalancedPerRoundMax = 1000
 
 /**
  * Moves leadership back to preferred leaders that are in sync. Each round starts at a later
- * partition, because those whose handover keeps failing would otherwise starve the others.
+ * partition, because those whose election keeps failing would otherwise starve the others.
  */
 export function* rebalanceLeaders(cluster: Cluster, round: number): Steps<MetadataRecord[]> {
   if (isDisabledByAnyNode(cluster, 'auto.leader.rebalance.enable')) return []

@@ -1,5 +1,11 @@
 import { type BrokerId, noLeader, partitionKey, type TopicId, type Steps } from '@trimaran/common'
-import { configKey, isInOfflineLogDir, isMigrating, mayResumeCopy } from '@trimaran/metadata'
+import {
+  configKey,
+  isBrokerActive,
+  isInOfflineLogDir,
+  isMigrating,
+  mayResumeCopy,
+} from '@trimaran/metadata'
 import type {
   Image,
   MetadataRecord,
@@ -16,12 +22,11 @@ import {
   resolveTopicConfig,
 } from '../cluster.ts'
 import type { PartitionRef } from '../cluster-index.ts'
-import { withoutIncompleteSuccessors } from './handovers.ts'
+import { withoutIncompleteSuccessors } from './incomplete-replicas.ts'
 import { checkAgainstHighWatermarks } from './recovery-election.ts'
 import { type Election, type ElectionRules, electLeader } from './partition-state-machine.ts'
 import type { ReplicaLog } from './replica-reports.ts'
 import { completedAssignment, type ReplicaAssignment } from '../reassignments/replica-assignment.ts'
-import { keepsAwaitedLeader } from '../brokers/suspended-leaders.ts'
 
 /**
  * The metadata classifies a partition's replicas by how far their logs can be trusted (KIP-966):
@@ -44,13 +49,6 @@ export interface PartitionChangeOptions {
   readonly isActive: (brokerId: BrokerId) => boolean
   /** Whether the current leader counts as active, whatever `isActive` says. */
   readonly keepsLeader?: (partition: PartitionImage) => boolean
-  /** Returns the replica that the election of an offline partition waits for, if any. */
-  readonly suspendedLeader?: (topicId: TopicId, partition: number) => BrokerId | null
-  /**
-   * See `Cluster.isRestarting`. If such a broker is the only ISR member, it may have acks=1 records
-   * that the ELR lacks, so the election waits for it, unless it may be unclean.
-   */
-  readonly isRestarting?: (brokerId: BrokerId) => boolean
   /** The broker that this change removes from the ISR, so that no election waits for it. */
   readonly leavingBroker?: BrokerId
   /** A replica in an offline log directory counts as down, even if its broker is active. */
@@ -72,13 +70,10 @@ export interface PartitionChangeOptions {
   ) => BrokerId | undefined
   /** Reports each election, so that `chooseLeader` can count it. */
   readonly onLeaderChange?: (previous: BrokerId, next: BrokerId) => void
-  /** See `Cluster.incompleteFollowers`. Elections avoid these replicas, and reassignments wait. */
-  readonly incompleteFollowers?: Cluster['incompleteFollowers']
-  /**
-   * The leader stops cleanly. Without a complete successor, the partition stays offline until the
-   * leader returns, unless the topic allows unclean elections.
-   */
-  readonly isLeaderStopping?: boolean
+  /** Replaces the recorded incomplete replicas, also for this change's election. */
+  readonly incompleteReplicas?: readonly BrokerId[] | undefined
+  /** See `Cluster.isPreviousRelease`. */
+  readonly isPreviousRelease?: (brokerId: BrokerId) => boolean
   /** The ISR that the leader requested. */
   readonly isr?: readonly BrokerId[]
   /** False when a leader that was elected uncleanly reports that it has recovered. */
@@ -114,13 +109,9 @@ const sameBrokers = (a: readonly BrokerId[], b: readonly BrokerId[]): boolean =>
 
 /**
  * Removes offline brokers from the ISR. If all members are offline they all stay, because only they
- * have every record. They also stay while the election waits for a suspended leader.
+ * have every record.
  */
-function liveIsr(
-  isr: readonly BrokerId[],
-  { isActive, suspendedLeader = null }: ElectionRules,
-): readonly BrokerId[] {
-  if (suspendedLeader !== null && !isActive(suspendedLeader)) return isr
+function liveIsr(isr: readonly BrokerId[], { isActive }: ElectionRules): readonly BrokerId[] {
   const live = isr.filter(isActive)
   return live.length === 0 || live.length === isr.length ? isr : live
 }
@@ -257,21 +248,6 @@ export const isReplicaActive =
       (id === image.leader && !isLeaving(id, options) && options.keepsLeader?.(image) === true)) &&
     options.isOffline?.(id, topicId, image.partition) !== true
 
-function suspendedLeaderOf(
-  topicId: TopicId,
-  { leader, partition, isr }: PartitionImage,
-  options: PartitionChangeOptions,
-): BrokerId | null {
-  const soleMember = isr.length === 1 && !options.unclean ? isr[0] : undefined
-  if (soleMember !== undefined && options.isRestarting?.(soleMember) === true) {
-    const hasLog = soleMember !== options.lostReplica && soleMember !== options.uncleanShutdown
-    if (hasLog && options.isOffline?.(soleMember, topicId, partition) !== true) return soleMember
-  }
-  const id = leader === noLeader ? (options.suspendedLeader?.(topicId, partition) ?? null) : null
-  if (id === null || !isr.includes(id) || isLeaving(id, options)) return null
-  return options.isOffline?.(id, topicId, partition) === true ? null : id
-}
-
 export const electionRules = (
   topicId: TopicId,
   partition: PartitionImage,
@@ -282,21 +258,16 @@ export const electionRules = (
   preferred: changeOptions.preferred ?? false,
   reportedLog: id => changeOptions.reportedLog(topicId, partition, id),
   remoteLog: changeOptions.remoteLogs?.get(partitionKey(topicId, partition.partition)),
-  suspendedLeader: suspendedLeaderOf(topicId, partition, changeOptions),
 })
 
 function runElection(
   topicId: TopicId,
   partition: PartitionImage,
   rules: ElectionRules,
-  { chooseLeader, onLeaderChange, incompleteFollowers }: PartitionChangeOptions,
+  { chooseLeader, onLeaderChange }: PartitionChangeOptions,
 ): Election {
-  const choose = (candidates: readonly BrokerId[]): BrokerId | undefined => {
-    const incomplete = incompleteFollowers?.(topicId, partition) ?? []
-    const complete = candidates.filter(id => !incomplete.includes(id))
-    const best = complete.length > 0 ? complete : candidates
-    return chooseLeader?.(topicId, partition, best) ?? best[0]
-  }
+  const choose = (candidates: readonly BrokerId[]): BrokerId | undefined =>
+    chooseLeader?.(topicId, partition, candidates) ?? candidates[0]
   const election = electLeader(partition, { ...rules, choose })
   if (election.kind === 'elected') onLeaderChange?.(partition.leader, election.leader)
   return election
@@ -304,31 +275,16 @@ function runElection(
 
 /** Completes a reassignment, unless its target has neither the leader nor a complete follower. */
 function nextAssignment(
-  topicId: TopicId,
   before: PartitionImage,
   isr: readonly BrokerId[],
-  changeOptions: PartitionChangeOptions,
-  { suspendedLeader = null }: ElectionRules,
+  { assignment = before, isPreviousRelease }: PartitionChangeOptions,
 ): ReplicaAssignment {
-  const { assignment = before, incompleteFollowers, isLeaderStopping } = changeOptions
+  const { leader, incompleteReplicas = [] } = before
   const completed = completedAssignment(assignment, isr)
   if (completed === null) return assignment
-  if (suspendedLeader !== null && !completed.replicas.includes(suspendedLeader)) return assignment
-  const isFailover = !isr.includes(before.leader) && isLeaderStopping !== true
-  if (isFailover || completed.replicas.includes(before.leader)) return completed
-  const incomplete = incompleteFollowers?.(topicId, before) ?? []
-  return completed.replicas.some(id => !incomplete.includes(id)) ? completed : assignment
-}
-
-/** Returns the partition without the ISR and ELR members that this change makes ineligible. */
-function eligibleState(
-  topicId: TopicId,
-  before: PartitionImage,
-  { isLeaderStopping, incompleteFollowers }: PartitionChangeOptions,
-  { isActive, unclean }: ElectionRules,
-): PartitionImage {
-  if (isLeaderStopping !== true || unclean) return before
-  return withoutIncompleteSuccessors(before, incompleteFollowers?.(topicId, before) ?? [], isActive)
+  if (completed.replicas.includes(leader)) return completed
+  if (isr.includes(leader) && isPreviousRelease?.(leader) === true) return assignment
+  return completed.replicas.some(id => !incompleteReplicas.includes(id)) ? completed : assignment
 }
 
 /**
@@ -342,10 +298,14 @@ export function changePartition(
 ): PartitionChangeRecord | null {
   const changeOptions = demoteLaggingReplica(topicId, before, requestedOptions)
   const rules = electionRules(topicId, before, changeOptions)
-  const eligible = eligibleState(topicId, before, changeOptions, rules)
+  const { incompleteReplicas } = changeOptions
+  const eligible = withoutIncompleteSuccessors(
+    incompleteReplicas === undefined ? before : { ...before, incompleteReplicas },
+    id => rules.isActive(id) && !isLeaving(id, changeOptions),
+  )
   const requested = liveIsr(changeOptions.isr ?? eligible.isr, rules)
   let isr = removeLossyReplica(requested, eligible, changeOptions)
-  let assignment = nextAssignment(topicId, eligible, isr, changeOptions, rules)
+  let assignment = nextAssignment(eligible, isr, changeOptions)
   if (assignment !== eligible) isr = restrictToAssignment(isr, assignment)
   const candidate = { ...eligible, ...assignment, isr }
   const election = runElection(topicId, candidate, rules, changeOptions)
@@ -399,6 +359,8 @@ export function changePartition(
     ...(recovering === before.recovering ? {} : { recovering }),
     ...(sameBrokers(elr, before.elr ?? []) ? {} : { elr }),
     ...(sameBrokers(lastKnownElr, before.lastKnownElr ?? []) ? {} : { lastKnownElr }),
+    // Written even if unchanged, so that a new partition epoch cancels the leader's older requests.
+    ...(incompleteReplicas && { incompleteReplicas }),
     ...(hasNewAssignment ? assignmentFields(before, assignment) : {}),
   }
   // A record that has only its kind, topic and partition changes nothing.
@@ -417,6 +379,21 @@ export function* resolvePartitions(
   }
 }
 
+/**
+ * A leader that has yet to contact a new controller is probably running. It stays only if another
+ * replica is active, or the ISR would shrink to a leader that may have crashed and lost records.
+ */
+const keepsAwaitedLeader = (
+  cluster: Cluster,
+  { leader, isr }: PartitionImage,
+  isActive: (id: BrokerId) => boolean,
+): boolean =>
+  !cluster.hasContacted(leader) &&
+  isBrokerActive(cluster.image.brokers.get(leader)) &&
+  !cluster.isBeingRemovedFromIsrs(leader) &&
+  !cluster.isUnreachable(leader) &&
+  isr.some(isActive)
+
 /** Builds the default change options for a topic's partitions from its configuration. */
 export function defaultChangeOptions(
   cluster: Cluster,
@@ -428,13 +405,10 @@ export function defaultChangeOptions(
   return {
     isActive,
     keepsLeader: partition => keepsAwaitedLeader(cluster, partition, isActive),
-    suspendedLeader: (topicId, partition) =>
-      cluster.suspendedLeaders.get(cluster, topicId, partition),
     isOffline: (id, topicId, partition) => isInOfflineLogDir(cluster.image, id, topicId, partition),
     chooseLeader: (topicId, partition, candidates) =>
       cluster.leaderBalancer.choose(cluster, topicId, partition, candidates),
-    incompleteFollowers: cluster.incompleteFollowers,
-    isRestarting: cluster.isRestarting,
+    isPreviousRelease: cluster.isPreviousRelease,
     onLeaderChange: (previous, next) => cluster.leaderBalancer.countChange(previous, next),
     minInsyncReplicas: isMinIsrStored(cluster.image, topicName) ? config.minInsyncReplicas : 1,
     predatesDefaultMinIsr: id => {
@@ -468,12 +442,12 @@ export function* removeFromLeaderAndIsr(
      * options.
      */
     readonly isOnReplacedDisk?: (topicId: TopicId, partition: number) => boolean
-    /** The broker stops cleanly, and has reported its incomplete followers. */
-    readonly isStopping?: boolean
+    /** What a stopping broker of 0.7.0 has reported, by partition key. */
+    readonly incompleteFollowers?: ReadonlyMap<string, readonly BrokerId[]> | undefined
     readonly max?: number
   } = {},
 ): Steps<MetadataRecord[]> {
-  const { isAffected, isOnReplacedDisk, isStopping = false, max = Infinity } = options
+  const { isAffected, isOnReplacedDisk, incompleteFollowers, max = Infinity } = options
   const isAlive = isAliveIn(cluster)
   const isActive = (id: BrokerId): boolean => id !== brokerId && isAlive(id)
   const records: MetadataRecord[] = []
@@ -496,7 +470,9 @@ export function* removeFromLeaderAndIsr(
       const record = changePartition(topicId, partition, {
         ...defaultChangeOptions(cluster, topicName, isActive),
         leavingBroker: brokerId,
-        isLeaderStopping: isStopping && partition.leader === brokerId,
+        ...(partition.leader === brokerId && {
+          incompleteReplicas: incompleteFollowers?.get(partitionKey(topicId, partition.partition)),
+        }),
         ...(lossKind === undefined ? {} : { [lossKind]: brokerId, hasNewDisk }),
       })
       if (record !== null) records.push(record)

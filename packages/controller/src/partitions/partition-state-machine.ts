@@ -44,15 +44,13 @@ export interface ElectionRules {
   /** Returns null if the broker has not reported on its replica. */
   readonly reportedLog: (brokerId: BrokerId) => ReplicaLog | null
   readonly remoteLog?: RemoteLog | undefined
-  /** The last leader of an offline partition, if it may have the only copy of acks=1 records. */
-  readonly suspendedLeader?: BrokerId | null
   /** Chooses among replicas that may all lead, in assignment order. The default is the first. */
   readonly choose?: (candidates: readonly BrokerId[]) => BrokerId | undefined
 }
 
 export type ElectablePartition = Pick<
   PartitionImage,
-  'replicas' | 'isr' | 'elr' | 'lastKnownElr' | 'leader'
+  'replicas' | 'isr' | 'elr' | 'lastKnownElr' | 'incompleteReplicas' | 'leader'
 > &
   Partial<Pick<PartitionImage, 'addingReplicas' | 'recovering'>>
 
@@ -66,27 +64,24 @@ export type ElectablePartition = Pick<
  * 5. If unclean elections are allowed, the best active replica leads, and committed records may be
  *    lost.
  *
- * For an offline partition, rules 2 and 3 skip a replica until its report shows that it reaches the
- * other replicas' high watermarks. While a suspended leader is in sync, no other replica may lead.
+ * Rules 2 and 3 skip incomplete replicas. For an offline partition, they also skip a replica until
+ * its report shows that it reaches the other replicas' high watermarks.
  */
 export function electLeader(partition: ElectablePartition, rules: ElectionRules): Election {
-  const { replicas, isr, elr = [], lastKnownElr = [], leader } = partition
+  const { replicas, isr, elr = [], lastKnownElr = [], incompleteReplicas = [], leader } = partition
   const { isActive, unclean, preferred, choose = ids => ids[0] } = rules
   const isInSync = (id: BrokerId): boolean => isr.includes(id) && isActive(id)
-  const mayLead = (id: BrokerId): boolean => isInSync(id) && !lastKnownElr.includes(id)
+  const isComplete = (id: BrokerId): boolean => !incompleteReplicas.includes(id)
+  const mayLead = (id: BrokerId): boolean =>
+    isInSync(id) && isComplete(id) && !lastKnownElr.includes(id)
   const first = replicas[0]
   const movesToPreferred = preferred && first !== undefined && first !== leader && mayLead(first)
   if (leader !== noLeader && isInSync(leader) && !movesToPreferred) return { kind: 'kept' }
   const isConfirmed = (id: BrokerId): boolean =>
     leader !== noLeader ||
     checkAgainstHighWatermarks(id, replicas, rules.reportedLog) === 'confirmed'
-  const isEligible = (id: BrokerId): boolean => elr.includes(id) && isActive(id)
-  const suspended = isr.find(id => id === rules.suspendedLeader && !lastKnownElr.includes(id))
-  if (suspended !== undefined && !isActive(suspended)) {
-    const blocker = { reason: 'eligibleDown', nodes: [suspended] } as const
-    return { kind: 'offline', why: 'eligibleReplicasDown', blocker }
-  }
-  const candidates = suspended === undefined ? replicas.filter(mayLead) : [suspended]
+  const isEligible = (id: BrokerId): boolean => elr.includes(id) && isActive(id) && isComplete(id)
+  const candidates = replicas.filter(mayLead)
   const confirmed = candidates.filter(isConfirmed)
   const inSync = movesToPreferred && confirmed[0] === first ? first : choose(confirmed)
   if (inSync !== undefined) return { kind: 'elected', leader: inSync, from: 'isr' }

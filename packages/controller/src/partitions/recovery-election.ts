@@ -93,7 +93,7 @@ const isNothingCommitted = (all: readonly Candidate[]): boolean =>
  * Returns the replicas that are down and may have committed records that are missing from `best`.
  */
 function replicasToWaitFor(
-  { lastKnownElr = [] }: ElectablePartition,
+  { lastKnownElr = [], incompleteReplicas = [] }: ElectablePartition,
   all: readonly Candidate[],
   down: readonly BrokerId[],
   best: Candidate | undefined,
@@ -105,7 +105,10 @@ function replicasToWaitFor(
   const restoredEnd = best && isVerified(best, all) ? best.logEndOffset : 0
   const showsLoss = (log: Candidate): boolean =>
     log.isCorrupt || (log.isInDoubt && log.previousEndOffset > restoredEnd)
-  if (all.some(appearsComplete) && !all.some(showsLoss)) return null
+  // An incomplete replica has the committed records, but one that is down may have acks=1 records.
+  const hasAll = (log: Candidate): boolean =>
+    appearsComplete(log) && !incompleteReplicas.includes(log.id)
+  if (all.some(hasAll) && !all.some(showsLoss)) return null
   return { reason: 'recordsMayBeMissing', nodes: down }
 }
 

@@ -17,7 +17,7 @@ import {
   success,
   tooManyRecords,
 } from '../cluster.ts'
-import { electsIncompleteReplica } from '../partitions/handovers.ts'
+import { electsIncompleteReplica } from '../partitions/incomplete-replicas.ts'
 import {
   changePartition,
   isReplicaActive,
@@ -151,9 +151,9 @@ const toPartitionKey = ({ topic, partition }: PartitionRequest): string => `${to
 /**
  * Handles AlterPartitionReassignments (KIP-455). Partitions succeed or fail independently. A
  * reassignment completes as soon as all target replicas are in sync (see `changePartition`), which
- * may be immediately. One that removes the leader also needs a handover. Its entire state is in the
- * partition's metadata, so it continues under a new controller: the new replicas keep fetching, and
- * the leader requests their addition to the ISR.
+ * may be immediately. One that removes the leader also needs a complete successor. Its entire state
+ * is in the partition's metadata, so it continues under a new controller: the new replicas keep
+ * fetching, and the leader requests their addition to the ISR.
  */
 export function alterPartitionReassignments(
   cluster: Cluster,

@@ -36,6 +36,7 @@ http.token | password | null | R |  | Token that authorizes access to /status, /
 http.token.file | string | null | R |  | File that contains the value of http.token.
 http.trust.loopback | boolean | null | R |  | Whether direct requests to localhost need no http.token. Defaults to false on a secured node, where true admits every local user and some proxies.
 certificate.expiry.warning.ms | long | 2419200000 | R | >=0 | How long before a TLS certificate expires the node reports a health warning. Lower it for short-lived certificates.
+acks.one.wait.for.followers | boolean | true | R |  | Whether acks=1 waits for the followers that could be elected. If false, the leader's write suffices, as on Kafka, and any leader change can lose acknowledged records.
 initial.acls | string | null | R |  | ACLs to bootstrap the cluster with. They are applied only once.
 initial.scram.credentials | password | null | R |  | SCRAM users to bootstrap the cluster with, in the format of --add-scram. They are applied only once.
 share.coordinator.state.topic.prune.interval.ms | int | 300000 | R | >=1 | Interval at which the share coordinator prunes obsolete records from its log.

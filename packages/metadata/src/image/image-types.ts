@@ -82,6 +82,11 @@ export interface PartitionImage {
    * elected, or several replicas are in sync.
    */
   readonly lastKnownElr?: readonly BrokerId[]
+  /**
+   * The followers without which a leader may have acknowledged acks=1 records. Every other member
+   * of the ISR and the ELR has every acknowledged record (P29). Absent if there are none.
+   */
+  readonly incompleteReplicas?: readonly BrokerId[]
   /** Set if an operator chose fewer replicas than the default, so the controller adds none. */
   readonly hasChosenFactor?: true
 }

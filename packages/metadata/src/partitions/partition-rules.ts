@@ -13,6 +13,16 @@ const eligibleFields = (
   ...(lastKnownElr.length === 0 ? {} : { lastKnownElr }),
 })
 
+/** A new leader defines what is complete, and a replica that is removed and added starts afresh. */
+function incompleteField(
+  listed: readonly BrokerId[] | undefined,
+  replicas: readonly BrokerId[],
+  leader: BrokerId,
+): Pick<PartitionImage, 'incompleteReplicas'> | undefined {
+  const followers = listed?.filter(id => id !== leader && replicas.includes(id))
+  return followers?.length ? { incompleteReplicas: internIds(followers) } : undefined
+}
+
 export function newPartition(record: PartitionRecord): PartitionImage {
   const replicas = internIds(record.replicas)
   return {
@@ -26,6 +36,7 @@ export function newPartition(record: PartitionRecord): PartitionImage {
     partitionEpoch: record.partitionEpoch,
     recovering: record.recovering,
     ...eligibleFields(record.elr, record.lastKnownElr),
+    ...incompleteField(record.incompleteReplicas, replicas, record.leader),
     ...(record.hasChosenFactor && { hasChosenFactor: true }),
   }
 }
@@ -35,9 +46,11 @@ export function changedPartition(
   before: PartitionImage,
   record: PartitionChangeRecord,
 ): PartitionImage {
+  const replicas = internIds(record.replicas ?? before.replicas, before.replicas)
+  const leader = record.leader ?? before.leader
   return {
     partition: before.partition,
-    replicas: internIds(record.replicas ?? before.replicas, before.replicas),
+    replicas,
     isr: internIds(record.isr ?? before.isr, before.isr),
     addingReplicas: internIds(
       record.addingReplicas ?? before.addingReplicas,
@@ -47,11 +60,12 @@ export function changedPartition(
       record.removingReplicas ?? before.removingReplicas,
       before.removingReplicas,
     ),
-    leader: record.leader ?? before.leader,
+    leader,
     leaderEpoch: record.leader === undefined ? before.leaderEpoch : before.leaderEpoch + 1,
     partitionEpoch: before.partitionEpoch + 1,
     recovering: record.recovering ?? before.recovering,
     ...eligibleFields(record.elr ?? before.elr, record.lastKnownElr ?? before.lastKnownElr),
+    ...incompleteField(record.incompleteReplicas ?? before.incompleteReplicas, replicas, leader),
     ...((record.hasChosenFactor ?? before.hasChosenFactor) && { hasChosenFactor: true }),
   }
 }

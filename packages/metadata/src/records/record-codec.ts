@@ -152,6 +152,7 @@ const codecs: Readonly<Record<Kind, Codec>> = {
       recovering: flagToWire(record.recovering),
       elr: record.elr ?? null,
       lastKnownElr: record.lastKnownElr ?? null,
+      incompleteReplicas: record.incompleteReplicas ?? null,
     }),
     // The fields are listed because object rest and spread cost more than decoding the record.
     value => ({
@@ -168,6 +169,7 @@ const codecs: Readonly<Record<Kind, Codec>> = {
       recovering: value.recovering === 1,
       ...(value.elr !== null && { elr: value.elr }),
       ...(value.lastKnownElr !== null && { lastKnownElr: value.lastKnownElr }),
+      ...(value.incompleteReplicas !== null && { incompleteReplicas: value.incompleteReplicas }),
       ...(value.hasChosenFactor && { hasChosenFactor: true }),
     }),
   ),
@@ -184,6 +186,7 @@ const codecs: Readonly<Record<Kind, Codec>> = {
       recovering: flagToWire(record.recovering),
       elr: record.elr ?? null,
       lastKnownElr: record.lastKnownElr ?? null,
+      incompleteReplicas: record.incompleteReplicas ?? null,
       hasChosenFactor: record.hasChosenFactor ?? false,
     }),
     value => ({
@@ -198,6 +201,7 @@ const codecs: Readonly<Record<Kind, Codec>> = {
       ...optional('recovering', flagFromWire(value.recovering)),
       ...optional('elr', value.elr),
       ...optional('lastKnownElr', value.lastKnownElr),
+      ...optional('incompleteReplicas', value.incompleteReplicas),
       ...(value.hasChosenFactor && { hasChosenFactor: true }),
     }),
   ),

@@ -52,6 +52,8 @@ const settings = tagged(9, '0+', nullable(array(struct({ key: string, value: str
 
 /** Earlier releases skip this field, and omit it from their snapshots. */
 const hasChosenFactor = tagged(9, '0+', boolean)
+/** Release 0.7.0 skips this field, so it needs no new format, and a rollback stays possible. */
+const incompleteReplicas = tagged(10, '0+', nullable(brokerIds))
 
 export const registerBroker = record(0, 'RegisterBroker', {
   brokerId: int32,
@@ -118,6 +120,7 @@ export const partition = record(3, 'Partition', {
   elr: tagged(0, '0+', nullable(brokerIds)),
   lastKnownElr: tagged(1, '0+', nullable(brokerIds)),
   hasChosenFactor,
+  incompleteReplicas,
 })
 
 /** Stands for an unchanged leader, since -1 is a change to no leader. */
@@ -135,6 +138,7 @@ export const partitionChange = record(5, 'PartitionChange', {
   elr: tagged(6, '0+', nullable(brokerIds)),
   lastKnownElr: tagged(7, '0+', nullable(brokerIds)),
   hasChosenFactor,
+  incompleteReplicas,
 })
 
 /** Resource types have Kafka's numbers: 2 topic, 4 broker, 32 group. */

@@ -105,6 +105,7 @@ export interface PartitionRecord {
   readonly elr?: readonly BrokerId[]
   /** The last known ELR, as in `PartitionImage`. The list is absent if there are none. */
   readonly lastKnownElr?: readonly BrokerId[]
+  readonly incompleteReplicas?: readonly BrokerId[]
   readonly hasChosenFactor?: true
 }
 
@@ -124,6 +125,7 @@ export interface PartitionChangeRecord {
   readonly recovering?: boolean
   readonly elr?: readonly BrokerId[]
   readonly lastKnownElr?: readonly BrokerId[]
+  readonly incompleteReplicas?: readonly BrokerId[]
   readonly hasChosenFactor?: true
 }
 

@@ -25,7 +25,6 @@ import type { Fields, MessageOf } from './message-fields.ts'
 import { errorCodes } from '@trimaran/protocol'
 import { type ChangeOrigin, asker } from '../records/change-origin.ts'
 import { outcome } from './call-outcome.ts'
-import { handoverReport } from '../partitions/handover.ts'
 import { logDirState, topicPartitions } from '../log-dir-state.ts'
 import { alterMirrors } from './mirror-requests.ts'
 import type { SharedSettings } from '../records/records.ts'
@@ -77,9 +76,6 @@ export type DiskStall = MessageOf<typeof diskStall>
 
 /** Qualifies the `reason`: the replica lags because the leader cannot reach it. */
 const unreachableFlag: { readonly isUnreachable?: Field<boolean> } = { isUnreachable: bool(4) }
-
-/** Only the test kit sets this, to depose a leader that it has paused. */
-const skipsHandoverFlag: { readonly skipsHandover?: Field<boolean> } = { skipsHandover: bool(3) }
 
 /** A broker's `SharedSettings`. Null from releases before 0.8.0. */
 const sharedSettings: { readonly settings?: Field<SharedSettings | null> } = {
@@ -161,12 +157,6 @@ const quorumReplica = {
   formatVersion: int(20),
 }
 
-/** Only in the response to `isLocal`. See server/src/node/full-sessions.ts. */
-const fullSessionReport = {
-  fullSessions: nullable(
-    message(8, { requestedBy: ints<NodeId>(1), knownNodes: nullable(ints<NodeId>(2)) }),
-  ),
-}
 export type QuorumReplica = MessageOf<typeof quorumReplica>
 
 const schemaIdCheckpoint = {
@@ -264,10 +254,12 @@ export const controllerCalls = {
       /** The open replicas that are corrupt or unreadable, and await repair. Null if none are. */
       damagedReplicas: nullable(list(32, topicPartitions)),
       /**
-       * With `wantShutDown`, the led partitions that have an incomplete replica. Never null,
-       * because a controller of release 0.7.0 would then replace this leader without a handover.
+       * Only a broker of 0.7.0 sends this. With `wantShutDown`, it has the led partitions in which
+       * followers lack acks=1 records.
        */
-      handoverReports: nullable(list(33, handoverReport)),
+      handoverReports: nullable(
+        list(33, { topicId: text<TopicId>(1), partition: int(2), followers: ints<BrokerId>(4) }),
+      ),
       ...sharedSettings,
     },
     response: {
@@ -314,6 +306,8 @@ export const controllerCalls = {
          * The next leader, if the current one is leaving the ISR. Null lets the controller choose.
          */
         successor: nullable(int<BrokerId>(25)),
+        /** Replaces the partition's incomplete replicas. A controller of 0.7.0 ignores it. */
+        incomplete: nullable(message(26, { replicas: ints<BrokerId>(1) })),
       }),
     },
     response: {
@@ -430,7 +424,6 @@ export const controllerCalls = {
       kind: enumField(1, ['preferred', 'unclean']),
       /** Null means all partitions that need an election. */
       partitions: nullable(list(2, { topic: text(1), partition: int(2) })),
-      ...skipsHandoverFlag,
       asker,
     },
     response: { ...outcome, partitions: list(3, partitionOutcome) },
@@ -449,14 +442,8 @@ export const controllerCalls = {
   },
   describeQuorum: {
     number: 13,
-    /**
-     * With `isLocal`, any node responds with its own view, and records whether the sender
-     * `needsFullSession` before it may be fenced.
-     */
-    request: { isLocal: bool(1), needsFullSession: bool(2) } as {
-      isLocal: Field<boolean>
-      needsFullSession?: Field<boolean>
-    },
+    /** With `isLocal`, any node responds with its own view. 0.7.0 also uses fields 2 and 8. */
+    request: { isLocal: bool(1) },
     response: {
       ...outcome,
       leaderId: int<NodeId>(3),
@@ -464,7 +451,6 @@ export const controllerCalls = {
       highWatermark: int<Offset>(5),
       voters: list(6, quorumReplica),
       observers: list(7, quorumReplica),
-      ...(fullSessionReport as Partial<typeof fullSessionReport>),
     },
   },
   alterPartitionReassignments: {

@@ -195,10 +195,8 @@ export class FollowerSide {
     const action = compared || follower.decide(requested, result, partition.log)
     follower.leaderMissingFromOffset = result.missingFromOffset
     follower.wasLeaderPrefixTiered = result.wasPrefixTiered
-    if (action.kind === 'append') {
+    if (action.kind === 'append')
       partition.mayHaveLastCopyOfPrefix = result.missingFromOffset !== null
-      partition.acksOneEndOffset = result.acksOneEndOffset
-    }
     try {
       if (follower.isProbing && !compared) return this.#restorePrefix(partition, follower, result)
       return this.#perform(partition, follower, action)

@@ -35,8 +35,8 @@ const pacingMs = 2 * fetchSpacingMs
 /** With a shorter round trip, pacing would save little latency and limit the throughput. */
 const pacedDepthMin = 8
 /**
- * A busy follower fetches rarely. At one chunk per fetch, a wide produce could make it miss a
- * handover or leave the ISR, so positions that have waited this long get larger chunks.
+ * A busy follower fetches rarely. At one chunk per fetch, a wide produce could make it leave
+ * the ISR, so positions that have waited this long get larger chunks.
  */
 const deferralMaxMs = 1_000
 /** A follower appends a response without interruption, which takes up to 50 ms for this many. */

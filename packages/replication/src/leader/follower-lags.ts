@@ -47,7 +47,7 @@ interface Probe {
   readonly startMs: number
   /** When the leader and the fastest other follower both had the record. */
   overtakenMs: number | null
-  stalledSinceMs: number | null
+  isStalled: boolean
 }
 
 interface TrackedPartition {
@@ -107,20 +107,26 @@ export class FollowerLags {
     const nowMs = this.#clock.monotonicMs()
     for (const probe of this.#partitions.get(leader)?.probes.values() ?? []) {
       const dueMs = probe.startMs + probe.directory.network.delayMs + stallMs
-      if (probe.stalledSinceMs !== null || nowMs < dueMs) continue
-      probe.stalledSinceMs = nowMs
+      if (probe.isStalled || nowMs < dueMs) continue
+      probe.isStalled = true
       probe.directory.stalled = probe
     }
   }
 
-  /** Returns when the follower was found to lag, or null if it keeps up. */
-  laggingSinceMs(leader: LeaderState, brokerId: BrokerId): number | null {
+  /** True if the follower lacks a record, and should not be waited for. */
+  isLagging(leader: LeaderState, brokerId: BrokerId): boolean {
     const probe = this.#partitions.get(leader)?.probes.get(brokerId)
-    if (!probe) return null
+    if (!probe) return false
     const { stalled, slowSinceMs } = probe.directory
     // The stall of a leadership that has ended may have been this broker's own fault.
     const isCurrent = stalled !== null && stalled.partition.leading === stalled.leader
-    return slowSinceMs ?? probe.stalledSinceMs ?? (isCurrent ? stalled.stalledSinceMs : null)
+    return slowSinceMs !== null || probe.isStalled || isCurrent
+  }
+
+  /** True if the follower would lag behind the partition's next record. */
+  isSlow(partition: Partition, brokerId: BrokerId): boolean {
+    const directory = this.#directories.get(brokerId)?.get(logDirIndexOf(partition, brokerId))
+    return directory !== undefined && directory.slowSinceMs !== null
   }
 
   #confirm(probe: Probe, followerId: BrokerId): void {
@@ -142,9 +148,7 @@ export class FollowerLags {
   }
 
   #startProbe(partition: Partition, leader: LeaderState, id: BrokerId, endOffset: Offset): Probe {
-    // Replicas that have not fetched yet are tracked apart, since creating a log can take a while.
-    const index =
-      partition.followerPositions.findLast(each => each.session.replicaId === id)?.logDirIndex ?? -1
+    const index = logDirIndexOf(partition, id)
     const startMs = this.#clock.monotonicMs()
     const directories = this.#directories.get(id) ?? new Map<number, Directory>()
     let directory = directories.get(index)
@@ -174,10 +178,14 @@ export class FollowerLags {
       endOffset,
       startMs,
       overtakenMs: null,
-      stalledSinceMs: null,
+      isStalled: false,
     }
   }
 }
+
+/** Replicas that have not fetched yet are tracked apart, since creating a log can take a while. */
+const logDirIndexOf = ({ followerPositions }: Partition, id: BrokerId): number =>
+  followerPositions.findLast(each => each.session.replicaId === id)?.logDirIndex ?? -1
 
 function isOvertaken({ partition, leader, endOffset }: Probe, followerId: BrokerId): boolean {
   if (partition.durableEndOffset < endOffset) return false

@@ -4,7 +4,8 @@ import type { Services } from '../services.ts'
 import type { Partition } from '../partition.ts'
 import { type NextRequest, RequestLoop } from '../request-loop.ts'
 import type { PartitionName } from '../types.ts'
-import type { AlterPartitionResponse, IsrProposal, LeaderState } from './leader-state.ts'
+import type { AlterPartitionResponse, IsrProposal } from './leader-context.ts'
+import type { LeaderState } from './leader-state.ts'
 
 export type IsrChangesServices = Services<
   'brokerEpoch' | 'brokerId' | 'clock' | 'controller' | 'logEvent' | 'partitionLogger'
@@ -65,6 +66,7 @@ export class IsrChanges {
       isr: [...partition.isr],
       newIsr: proposal.newIsr.map(({ brokerId }) => brokerId),
       ...proposal.shrinkReason,
+      ...(proposal.incompleteReplicas && { incomplete: proposal.incompleteReplicas }),
     }))
     this.#pending.set(partition, { partition, proposal, lastUnacknowledgedMs: -Infinity })
     this.#loop.schedule()
@@ -116,6 +118,7 @@ export class IsrChanges {
         ),
         recovering: false,
         successor: null,
+        incomplete: proposal.incompleteReplicas ? { replicas: proposal.incompleteReplicas } : null,
         shrinkReason: proposal.shrinkReason ?? null,
       })),
     }

@@ -4,50 +4,47 @@ import type { ProducePart } from '../partition-waiters.ts'
 import type { Partition } from '../partition.ts'
 import { FollowerLags, stallMs } from './follower-lags.ts'
 import type { LeaderState } from './leader-state.ts'
+import type { ReplicaProgress } from './replica-progress.ts'
 
-export type LeaderAcksServices = Services<'clock' | 'emit' | 'lease' | 'links' | 'table' | 'timers'>
+export type LeaderAcksServices = Services<'clock' | 'config' | 'emit' | 'links' | 'timers'>
 
 /**
- * Decides when a produce with acks=1 is acknowledged. With fast failure detection, the controller
- * can replace this leader after a short pause or network partition, and records that only this
- * leader has would then be lost.
+ * A slow follower catches up between two writes, so it stays recorded as incomplete until it has
+ * not lagged for this long. Otherwise every record would cost two quorum writes.
+ */
+const slowEpisodeEndMs = 10_000
+
+/**
+ * Decides when a produce with acks=1 is acknowledged. A replica that the metadata allows to be
+ * elected cleanly must have every acknowledged record (P29), so a record waits for the followers in
+ * the ISR and the ELR.
  *
- * A record therefore waits for the in-sync followers, since any of them may be elected. Checking
- * the leader lease (a recent confirmation from the metadata quorum) would not be enough: records
- * acknowledged just before a pause, or after a network partition but before the lease expires,
- * would still be lost.
- *
- * A lagging follower is not waited for once the lease was renewed after its lag began, which shows
- * that the follower is at fault, and not this broker. Until it has those records, this broker gives
- * up fast failover: the voters let its session expire first, as in Kafka.
- *
- * With any kind of failure detection, acks=1 waits for the high watermark while a follower must
- * obtain every acknowledged record, in order to take over or to join the ISR.
+ * To go on without one that is slow or down, the leader first has the controller record it as
+ * incomplete, which excludes it from elections. The leader withdraws that once the follower has
+ * caught up. A leader that was replaced without noticing can record nothing, and so acknowledges
+ * nothing that its successor lacks.
  */
 export class LeaderAcks {
   readonly #context: LeaderAcksServices
+  readonly #submitProposal: (partition: Partition) => void
   readonly #lags: FollowerLags
-  /** The partitions on which a produce has waited since the previous check. */
+  /** The partitions on which a produce waits, or an in-sync follower is recorded as incomplete. */
   readonly #active = new Set<Partition>()
-  /** The end of the records that may have been acknowledged before every candidate had them. */
-  readonly #unreplicated = new Map<Partition, Offset>()
-  #session: 'released' | 'held' | 'used' = 'released'
   #isCheckScheduled = false
+  #isStopping = false
 
-  constructor(context: LeaderAcksServices) {
+  constructor(context: LeaderAcksServices, submitProposal: (partition: Partition) => void) {
     this.#context = context
+    this.#submitProposal = submitProposal
     this.#lags = new FollowerLags(
       context.clock,
       context.emit,
       id => context.links.roundTripMs?.(id) ?? 0,
     )
-    context.lease.onRenewal(() => {
-      for (const partition of this.#active) this.advance(partition)
-    })
   }
 
-  appliesTo(partition: Partition): boolean {
-    return hasOtherCandidates(partition) && this.#context.lease.isRequired
+  appliesTo({ image }: Partition): boolean {
+    return image.replicas.length > 1 && this.#context.config.acksOneWaitsForFollowers !== false
   }
 
   /** Registers an appended acks=1 batch, and returns true if it can be acknowledged at once. */
@@ -56,29 +53,10 @@ export class LeaderAcks {
     return this.#safeEndOffset(partition, leader) >= endOffset
   }
 
-  /** Returns the offset below which acks=1 records may be acknowledged. */
-  #safeEndOffset(partition: Partition, leader: LeaderState): Offset {
-    if (leader.holdsAcks(this.#context.clock.monotonicMs())) return leader.highWatermark
-    let endOffset = partition.durableEndOffset
-    if (!this.appliesTo(partition)) return endOffset
-    let hasFollowers = false
-    for (const { brokerId, logEndOffset } of leader.followerProgress) {
-      if (!leader.isInMaximalIsr(brokerId)) continue
-      hasFollowers = true
-      const sinceMs = this.#lags.laggingSinceMs(leader, brokerId)
-      if (sinceMs !== null && this.#isConfirmed(partition, sinceMs)) continue
-      endOffset = Math.min(endOffset, logEndOffset)
-    }
-    return hasFollowers || this.#isConfirmed(partition) ? endOffset : leader.highWatermark
-  }
-
   /** Delays the acknowledgement until the records below `endOffset` are safe. */
   delayUntilSafe(partition: Partition, endOffset: Offset, part: ProducePart): void {
     partition.ensureWaiters().delayUntilReplicated(endOffset, part)
-    // Without followers, only the disk is awaited, which needs no timer.
-    if (partition.replicas.length === 1) return
-    this.#active.add(partition)
-    this.#scheduleCheck()
+    if (partition.leading && this.appliesTo(partition)) this.#review(partition, partition.leading)
   }
 
   advance(partition: Partition): void {
@@ -87,62 +65,110 @@ export class LeaderAcks {
     this.#lags.onProgress(partition, leading)
     if (waiters?.awaitsReplication)
       waiters.acknowledgeReplicated(this.#safeEndOffset(partition, leading))
+    if (this.#needsReview(partition)) this.#review(partition, leading)
   }
 
-  /**
-   * True if the lease confirms this leadership. The leader epoch is also compared with the latest
-   * metadata, because a large metadata change reaches the replicas over several event loop
-   * iterations.
-   */
-  #isConfirmed(replica: Partition, sinceMs?: number): boolean {
-    const { lease, table } = this.#context
-    const { topicId, partition, leaderEpoch } = replica
-    if (table.currentLeader(topicId, partition)?.leaderEpoch !== leaderEpoch) return false
-    this.#unreplicated.set(replica, replica.logEndOffset)
-    this.#session = 'used'
+  /** From now on, every partition prepares a successor, like one that `isDraining`. */
+  onStopping(): void {
+    if (this.#isStopping) return
+    this.#isStopping = true
+    for (const partition of this.#active) this.advance(partition)
+  }
+
+  /** Returns the offset below which acks=1 records may be acknowledged. */
+  #safeEndOffset(partition: Partition, leader: LeaderState): Offset {
+    let endOffset = partition.durableEndOffset
+    if (!this.appliesTo(partition)) return endOffset
+    for (const replica of leader.followerProgress) {
+      if (replica.logEndOffset < endOffset && this.#isAwaited(leader, replica))
+        endOffset = replica.logEndOffset
+    }
+    return Math.max(endOffset, leader.highWatermark)
+  }
+
+  #isAwaited(leader: LeaderState, replica: ReplicaProgress): boolean {
+    if (!leader.isInMaximalIsr(replica.brokerId)) {
+      if (replica.isElectable && !replica.isRecordedIncomplete) return true
+      // Under load it would otherwise never have every acknowledged record, and so never join.
+      return leader.isAboutToJoin(replica, this.#context.clock.monotonicMs())
+    }
+    if (!replica.isRecordedIncomplete || !this.#isLagging(leader, replica)) return true
+    // A damaged leader may need any follower as its successor, and a stopping one needs only one.
+    return leader.isDraining || (this.#isStopping && !hasCompleteInSyncFollower(leader))
+  }
+
+  #isLagging(leader: LeaderState, replica: ReplicaProgress): boolean {
+    if (!this.#lags.isLagging(leader, replica.brokerId)) return false
+    replica.laggedMs = this.#context.clock.monotonicMs()
+    return true
+  }
+
+  #isDraining(leader: LeaderState): boolean {
+    return this.#isStopping || leader.isDraining
+  }
+
+  #needsReview(partition: Partition): boolean {
+    const { leading, waiters } = partition
+    if (leading === null) return false
+    if (waiters?.awaitsReplication === true && this.appliesTo(partition)) return true
+    for (const id of leading.incompleteFollowers) if (leading.isInMaximalIsr(id)) return true
+    return false
+  }
+
+  /** Proposes to change the recorded replicas, if they are not those that should be. */
+  #review(partition: Partition, leader: LeaderState): void {
+    this.#active.add(partition)
     this.#scheduleCheck()
-    return lease.holdsSession(sinceMs)
+    if (leader.isrState.kind !== 'committed') return
+    const { followerProgress, incompleteFollowers } = leader
+    let hasChanged = false
+    for (const replica of followerProgress) {
+      const isIncomplete = this.#shouldBeRecorded(partition, leader, replica)
+      hasChanged ||=
+        isIncomplete !== replica.isRecordedIncomplete ||
+        isIncomplete !== incompleteFollowers.includes(replica.brokerId)
+    }
+    if (!hasChanged) return
+    const recorded = followerProgress.filter(each =>
+      this.#shouldBeRecorded(partition, leader, each),
+    )
+    const nowMs = this.#context.clock.monotonicMs()
+    leader.proposeIncomplete(
+      recorded.map(each => each.brokerId),
+      nowMs,
+    )
+    this.#submitProposal(partition)
   }
 
-  /** The high watermark covers the ISR and, since it stops below the minimum ISR, the ELR. */
-  #releaseSessionIfReplicated(): void {
-    for (const [partition, endOffset] of this.#unreplicated) {
-      if (
-        !partition.leading ||
-        partition.highWatermark >= Math.min(endOffset, partition.logEndOffset)
-      )
-        this.#unreplicated.delete(partition)
+  #shouldBeRecorded(partition: Partition, leader: LeaderState, replica: ReplicaProgress): boolean {
+    const isInSync = leader.isInMaximalIsr(replica.brokerId)
+    if (!replica.isRecordedIncomplete) {
+      if (partition.waiters?.awaitsReplication !== true || !this.appliesTo(partition)) return false
+      if (!isInSync) return replica.isElectable
+      return !this.#isDraining(leader) && this.#isLagging(leader, replica)
     }
-    // Holding the session again takes a round trip, so it is kept for one more check after its use.
-    if (this.#session === 'used') this.#session = 'held'
-    else if (this.#session === 'held' && this.#unreplicated.size === 0) {
-      this.#session = 'released'
-      this.#context.lease.releaseSession()
-    }
+    if (!isInSync || !leader.hasAcknowledgedRecords(replica)) return true
+    if (this.#isDraining(leader) || !this.#lags.isSlow(partition, replica.brokerId)) return false
+    return this.#context.clock.monotonicMs() - replica.laggedMs < slowEpisodeEndMs
   }
 
   #scheduleCheck(): void {
-    if (this.#isCheckScheduled || (this.#active.size === 0 && this.#session === 'released')) return
+    if (this.#isCheckScheduled || this.#active.size === 0) return
     this.#isCheckScheduled = true
     const { clock, timers } = this.#context
     timers.scheduleAt(clock.monotonicMs() + stallMs, () => {
-      this.#isCheckScheduled = false
       for (const partition of this.#active) {
         if (partition.leading) this.#lags.detectStalls(partition.leading)
         this.advance(partition)
-        if (!partition.waiters?.awaitsReplication) this.#active.delete(partition)
+        if (!this.#needsReview(partition)) this.#active.delete(partition)
       }
-      this.#releaseSessionIfReplicated()
+      this.#isCheckScheduled = false
       this.#scheduleCheck()
     })
   }
 }
 
-/** True if the controller could elect another replica after fencing this broker. */
-function hasOtherCandidates({ leading, image, config }: Partition): boolean {
-  if (leading === null || image.replicas.length === 1) return false
-  const { kind, isr } = leading.isrState
-  if (isr.size > 1 || kind === 'pendingExpand') return true
-  // The ELR of a recent ISR change may not have arrived in the metadata yet.
-  return image.isr.length + (image.elr?.length ?? 0) > 1 || config.allowsUncleanElection === true
-}
+const hasCompleteInSyncFollower = (leader: LeaderState): boolean =>
+  leader.followerProgress.some(
+    each => leader.isInMaximalIsr(each.brokerId) && !each.isRecordedIncomplete,
+  )

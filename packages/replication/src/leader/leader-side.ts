@@ -12,7 +12,8 @@ import { tryCompleteDeleteRecords } from './delete-records.ts'
 import { FetchSessions, type FetchSessionsServices } from './fetch-sessions.ts'
 import { IsrChanges, type IsrChangesServices } from './isr-changes.ts'
 import { LeaderAcks, type LeaderAcksServices } from './leader-acks.ts'
-import { type LeaderContext, LeaderState } from './leader-state.ts'
+import type { LeaderContext } from './leader-context.ts'
+import { LeaderState } from './leader-state.ts'
 import { SyncPolicy, type SyncPolicyServices } from './sync-policy.ts'
 import { UnreachableFollowers, type UnreachableFollowersServices } from './unreachable-followers.ts'
 
@@ -52,6 +53,10 @@ class PartitionLeaderContext implements LeaderContext {
 
   get selfId(): BrokerId {
     return this.#context.brokerId
+  }
+
+  get acknowledgesLocally(): boolean {
+    return this.#context.config.acksOneWaitsForFollowers === false
   }
 
   get lagTimeMaxMs(): number {
@@ -122,7 +127,7 @@ export class LeaderSide {
     )
     this.isrChanges = new IsrChanges(context, partition => this.applyDecisions(partition))
     this.sessions = new FetchSessions(context)
-    this.acks = new LeaderAcks(context)
+    this.acks = new LeaderAcks(context, partition => this.#submitProposal(partition))
     this.syncPolicy = new SyncPolicy(context)
     this.unreachable = new UnreachableFollowers(context, () => this.tickUncommitted())
   }
@@ -138,14 +143,18 @@ export class LeaderSide {
     else this.underReplicated.delete(partition)
     if (leading.awaitsJoiningReplica) this.#scheduleJoinCheck(partition)
     this.deletedPrefixes.transferIfNeeded(partition, leading)
-    const proposal = leading.takeProposal()
-    if (proposal) this.isrChanges.submit(partition, proposal)
+    this.#submitProposal(partition)
     this.#syncIfExposed(partition, leading)
     this.acks.advance(partition)
     if (!partition.raiseHighWatermark(leading.highWatermark)) return
     partition.waiters?.acknowledgeCommitted(partition.highWatermark)
     this.#fetchPurgatory.wake(partition)
     this.sessions.wakeSoon(partition.followerPositions)
+  }
+
+  #submitProposal(partition: Partition): void {
+    const proposal = partition.leading?.takeProposal()
+    if (proposal) this.isrChanges.submit(partition, proposal)
   }
 
   /** Syncs the records that relied on a replica on another machine, once there is none. */
@@ -196,7 +205,6 @@ export class LeaderSide {
     const context = this.#context
     const { log } = partition
     partition.image = image
-    partition.acksOneEndOffset = Math.min(partition.acksOneEndOffset, log.logEndOffset)
     // The log does not record `acks`, so any inherited record may have been written with acks=all.
     partition.acksAllEndOffset = log.logEndOffset
     if (image.recovering) partition.uncleanEpoch = image.leaderEpoch
@@ -207,7 +215,6 @@ export class LeaderSide {
       logEndOffset: log.logEndOffset,
       durableEndOffset: partition.durableEndOffset,
       highWatermark: partition.highWatermark,
-      inheritedEndOffset: partition.acksOneEndOffset,
       minInsyncReplicas: partition.config.minInsyncReplicas,
       nowMs: context.clock.monotonicMs(),
     })
@@ -284,11 +291,10 @@ export class LeaderSide {
     const { topicId, leaderEpoch } = partition
     const message = 'transferring leadership because the disk is full'
     this.#context.partitionLogger.log(message, partition, () => ({ leaderEpoch }))
-    const plan = () => {
-      if (partition.leading?.shouldTransferLeadership !== true) return null
-      partition.leading.beginHandover(this.#context.clock.monotonicMs())
-      return leaderRemovalPlan(partition.leading, null)
-    }
+    const plan = () =>
+      partition.leading?.shouldTransferLeadership === true
+        ? leaderRemovalPlan(partition.leading, null)
+        : null
     this.isrRemovals.request({ topicId, partition: partition.partition, cause: 'diskFull', plan })
   }
 

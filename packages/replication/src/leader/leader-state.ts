@@ -11,6 +11,7 @@ import type { IsrShrinkReason, PartitionImage } from '@trimaran/metadata'
 import { effectiveMinIsr } from '@trimaran/metadata/min-isr'
 import { errorCodes } from '@trimaran/protocol'
 import { committedIsr, isInIsrOrElr, type IsrState, maximalIsr, proposedIsr } from '../isr.ts'
+import type { AlterPartitionResponse, IsrProposal, LeaderContext } from './leader-context.ts'
 import {
   type FollowerFetch,
   newProgress,
@@ -19,56 +20,6 @@ import {
   recordJoin,
   type ReplicaProgress,
 } from './replica-progress.ts'
-
-/**
- * An ISR change request, which the controller accepts only if the partition is still at these
- * epochs.
- */
-export interface IsrProposal {
-  readonly leaderEpoch: LeaderEpoch
-  readonly partitionEpoch: PartitionEpoch
-  readonly newIsr: readonly { readonly brokerId: BrokerId; readonly brokerEpoch: BrokerEpoch }[]
-  /** The reason for removing the first member that `newIsr` omits. */
-  readonly shrinkReason?: IsrShrinkReason
-}
-
-export interface AlterPartitionResponse {
-  readonly errorCode: number
-  readonly leaderEpoch: LeaderEpoch
-  readonly partitionEpoch: PartitionEpoch
-  readonly isr: readonly BrokerId[]
-}
-
-/** The fields of another broker's `BrokerImage` that a leader needs. */
-export interface MemberBroker {
-  readonly epoch: BrokerEpoch
-  readonly fenced: boolean
-  readonly inControlledShutdown: boolean
-}
-
-/** Shared by all partitions that a broker leads. */
-export interface LeaderContext {
-  readonly selfId: BrokerId
-  readonly lagTimeMaxMs: number
-  /** Finds a broker in the newest metadata. */
-  readonly broker: (brokerId: BrokerId) => MemberBroker | undefined
-  /** True if the broker's disk is too full for the records of this partition. */
-  readonly isDiskFull?: (brokerId: BrokerId) => boolean
-  /**
-   * True while this leader's disk reads are stalled. Followers then lag through no fault of their
-   * own, and must stay in the ISR so that one can take over.
-   */
-  readonly areReadsStalled?: (() => boolean) | undefined
-  /** Limits the high watermark while the leader has yet to sync records that need it. */
-  readonly commitLimit?: (isrState: IsrState) => Offset
-  /** The brokers that this leader cannot reach, although they are not fenced. */
-  readonly unreachable?: {
-    readonly hasSuspects: boolean
-    isSuspected(brokerId: BrokerId): boolean
-    /** True once it is certain that this leader is not the one that is isolated. */
-    isConfirmed(brokerId: BrokerId): boolean
-  }
-}
 
 export interface LeaderStateOptions {
   readonly context: LeaderContext
@@ -81,17 +32,12 @@ export interface LeaderStateOptions {
   readonly durableEndOffset: Offset
   /** The high watermark that this replica knew as a follower, or has from its checkpoint. */
   readonly highWatermark: Offset
-  /** Earlier leaders may have acknowledged the records below this offset with acks=1. */
-  readonly inheritedEndOffset?: Offset
   readonly minInsyncReplicas: number
   readonly nowMs: number
 }
 
-/**
- * How long the controller may rely on a report of complete replicas. It exceeds the time in which
- * the controller accepts the report, by enough to commit the election.
- */
-export const handoverHoldMs = 10_000
+/** A controller of 0.7.0 accepts a list of incomplete replicas without recording it. */
+const incompleteRetryMs = 1_000
 
 const noReplicas: readonly BrokerId[] = []
 
@@ -111,6 +57,8 @@ export class LeaderState {
    * leaders committed.
    */
   readonly epochStartOffset: Offset
+  /** Set while a damaged leader lets its incomplete followers catch up, so that one can lead. */
+  isDraining = false
   readonly #context: LeaderContext
   /** There are only a few other replicas, so searching an array is cheaper than a map. */
   #followers: readonly ReplicaProgress[] = []
@@ -122,9 +70,9 @@ export class LeaderState {
   #logEndOffset: Offset
   #durableEndOffset: Offset
   #highWatermark: Offset
-  /** What a successor must have: the acks=1 records of this leader and of earlier ones. */
-  #requiredEndOffset: Offset
-  #holdsAcksUntilMs = -Infinity
+  /** This leader or an earlier one may have acknowledged any record below this offset. */
+  #acknowledgedEndOffset: Offset
+  #nextIncompleteProposalMs = -Infinity
   #proposal: IsrProposal | null = null
   #awaitsJoiningReplica = false
 
@@ -141,11 +89,11 @@ export class LeaderState {
     this.#logEndOffset = options.logEndOffset
     this.#durableEndOffset = options.durableEndOffset
     this.#highWatermark = options.highWatermark
-    this.#requiredEndOffset = options.inheritedEndOffset ?? 0
+    this.#acknowledgedEndOffset = options.logEndOffset
     this.#state = committedIsr(image.isr)
     this.#maximal = maximalIsr(this.#state)
     this.#updateReplicas(image, options.nowMs)
-    this.#markOutOfSyncReplicas()
+    this.#onNewerImage()
     this.#advanceHighWatermark(options.nowMs)
   }
 
@@ -184,61 +132,48 @@ export class LeaderState {
   get awaitsJoiningReplica(): boolean {
     return this.#awaitsJoiningReplica
   }
-  get followerProgress(): readonly Readonly<ReplicaProgress>[] {
+  get followerProgress(): readonly ReplicaProgress[] {
     return this.#followers
   }
 
-  /**
-   * The followers that may lack a record that was acknowledged with acks=1. ISR and ELR membership
-   * proves only that a replica has the committed records. None of these may take over in a planned
-   * leader change, or join the ISR (P29).
-   */
+  /** The followers that the metadata excludes from elections: they may lack acks=1 records. */
   get incompleteFollowers(): readonly BrokerId[] {
-    if (this.#requiredEndOffset <= this.#highWatermark) return noReplicas
-    return this.#followers.filter(each => this.#isIncomplete(each)).map(each => each.brokerId)
+    return this.#image.incompleteReplicas ?? noReplicas
   }
 
-  #isIncomplete({ logEndOffset }: ReplicaProgress): boolean {
-    return Math.max(logEndOffset, this.#highWatermark) < this.#requiredEndOffset
+  hasAcknowledgedRecords({ logEndOffset }: ReplicaProgress): boolean {
+    return logEndOffset >= this.#acknowledgedEndOffset
   }
 
   onAcknowledged(endOffset: Offset): void {
-    if (endOffset > this.#requiredEndOffset) this.#requiredEndOffset = endOffset
+    if (this.#context.acknowledgesLocally === true) return
+    if (endOffset > this.#acknowledgedEndOffset) this.#acknowledgedEndOffset = endOffset
   }
 
   /**
-   * True while acks=1 must wait for the high watermark. A complete replica then stays complete, and
-   * one that trails a busy leader can become so.
+   * Proposes a new list of incomplete replicas, unless another change is unresolved. An added
+   * replica counts as recorded only once the metadata shows it. A removed one stops counting at
+   * once and until the next partition epoch, because the proposal may commit at any time.
    */
-  holdsAcks(nowMs: number): boolean {
-    if (nowMs < this.#holdsAcksUntilMs) return true
-    if (!this.isUnderReplicated || this.#state.kind !== 'committed') return false
-    return this.#followers.some(
-      replica =>
-        !this.#maximal.has(replica.brokerId) &&
-        this.#isIncomplete(replica) &&
-        this.#isAboutToJoin(replica, nowMs),
-    )
-  }
-
-  holdAcksUntil(untilMs: number): void {
-    this.#holdsAcksUntilMs = Math.max(this.#holdsAcksUntilMs, untilMs)
-  }
-
-  /** Call this before the controller learns that a complete replica may take over. */
-  beginHandover(nowMs: number): void {
-    this.holdAcksUntil(nowMs + handoverHoldMs)
+  proposeIncomplete(incomplete: readonly BrokerId[], nowMs: number): void {
+    const { kind, isr } = this.#state
+    if (kind !== 'committed' || this.#image.partitionEpoch < this.#partitionEpoch) return
+    if (nowMs < this.#nextIncompleteProposalMs) return
+    this.#nextIncompleteProposalMs = nowMs + incompleteRetryMs
+    for (const replica of this.#followers)
+      replica.isRecordedIncomplete &&= incomplete.includes(replica.brokerId)
+    this.#propose({ kind: 'pendingIncomplete', isr, incomplete })
   }
 
   /**
    * True if this leader's disk is full and enough other replicas can continue without it. All must
-   * be complete, because the controller chooses among them.
+   * be complete, because the one with free space may be needed.
    */
   get shouldTransferLeadership(): boolean {
     const { kind, isr } = this.#state
     if (kind !== 'committed' || !this.#isDiskFull(this.#context.selfId)) return false
     const members = this.#followers.filter(({ brokerId }) => isr.has(brokerId))
-    if (members.some(each => this.#isIncomplete(each))) return false
+    if (members.some(each => this.incompleteFollowers.includes(each.brokerId))) return false
     const withSpace = members.filter(({ brokerId }) => !this.#isDiskFull(brokerId))
     return withSpace.length >= this.effectiveMinIsr
   }
@@ -312,7 +247,7 @@ export class LeaderState {
     if (lagMs !== null && !this.#maximal.has(brokerId))
       recordCatchUpLag(replica, { lagMs, hasBacklog }, this.#context.lagTimeMaxMs, nowMs)
     if (hasLostLog && this.#state.kind === 'committed') this.#removeReplicasWithLostLog()
-    this.#expand(replica)
+    this.#expand(replica, nowMs)
     this.#advanceHighWatermark(nowMs)
     return true
   }
@@ -321,7 +256,7 @@ export class LeaderState {
   tick(nowMs: number): void {
     this.#shrink(nowMs)
     this.#removeUnreachable(nowMs)
-    for (const replica of this.#followers) this.#expand(replica)
+    for (const replica of this.#followers) this.#expand(replica, nowMs)
     this.#advanceHighWatermark(nowMs)
   }
 
@@ -356,7 +291,7 @@ export class LeaderState {
     const isNewer = image.partitionEpoch > this.#image.partitionEpoch
     this.#image = image
     this.#updateReplicas(image, nowMs)
-    if (isNewer) this.#markOutOfSyncReplicas()
+    if (isNewer) this.#onNewerImage()
     if (image.partitionEpoch > this.#partitionEpoch) this.#commit(image, nowMs)
     this.#advanceHighWatermark(nowMs)
   }
@@ -367,11 +302,13 @@ export class LeaderState {
    * `#expand`). A metadata delta can merge several changes and does not show which replicas just
    * left, so all outside replicas are marked.
    */
-  #markOutOfSyncReplicas(): void {
+  #onNewerImage(): void {
     const image = this.#image
+    this.#nextIncompleteProposalMs = -Infinity
     for (const replica of this.#followers) {
-      if (!isInIsrOrElr(image, replica.brokerId))
-        replica.leftInPartitionEpoch = image.partitionEpoch
+      replica.isElectable = isInIsrOrElr(image, replica.brokerId)
+      replica.isRecordedIncomplete = this.incompleteFollowers.includes(replica.brokerId)
+      if (!replica.isElectable) replica.leftInPartitionEpoch = image.partitionEpoch
     }
   }
 
@@ -424,6 +361,7 @@ export class LeaderState {
     for (const replica of this.#followers) {
       const hasLeft = this.#maximal.has(replica.brokerId) && !isr.includes(replica.brokerId)
       if (hasLeft) replica.leftInPartitionEpoch = partitionEpoch
+      replica.isElectable ||= isr.includes(replica.brokerId)
       if (isr.includes(replica.brokerId) && !this.#state.isr.has(replica.brokerId))
         recordJoin(replica, nowMs)
     }
@@ -470,9 +408,22 @@ export class LeaderState {
       const replica = this.#progressOf(brokerId)
       if (replica && !this.#isCaughtUp(replica, nowMs)) removing.add(brokerId)
     }
+    this.#keepSlowReplicas(removing, nowMs)
     this.#addFullDiskReplicas(removing)
     if (removing.size === 0) return
     this.#proposeShrink(removing, nowMs)
+  }
+
+  /**
+   * acks=1 producers can outrun a working follower for good. Removing one that the ISR needs would
+   * only reject acks=all writes and stop the consumers, until it rejoins a moment later.
+   */
+  #keepSlowReplicas(removing: Set<BrokerId>, nowMs: number): void {
+    for (const { brokerId, isRecordedIncomplete, advancedMs } of this.#followers) {
+      if (this.#state.isr.size - removing.size >= this.effectiveMinIsr) return
+      if (isRecordedIncomplete && nowMs - advancedMs <= this.#context.lagTimeMaxMs)
+        removing.delete(brokerId)
+    }
   }
 
   /** `nowMs` is null if the replicas have lost their logs. */
@@ -506,19 +457,22 @@ export class LeaderState {
   }
 
   /**
-   * A replica may join once its current, unfenced incarnation has reached the high watermark, the
-   * start of this epoch and the last acknowledged record. That fetch must be newer than its last
-   * removal from the ISR or ELR, which may have been for a lost log.
+   * A replica may join once its current, unfenced incarnation has reached the high watermark and
+   * the start of this epoch. That fetch must be newer than its last removal from the ISR or ELR,
+   * which may have been for a lost log. It must also have every acknowledged record, or be recorded
+   * as incomplete, which is worth a quorum write only if nothing can be committed without it.
    */
-  #expand(replica: ReplicaProgress): void {
+  #expand(replica: ReplicaProgress, nowMs: number): void {
     const { brokerId } = replica
     if (replica.partitionEpoch < replica.leftInPartitionEpoch) return
     if (this.#state.kind !== 'committed' || this.#state.isr.has(brokerId)) return
     if (replica.logEndOffset < 0 || replica.logEndOffset < this.#highWatermark) return
     if (replica.logEndOffset < this.epochStartOffset) return
-    if (this.#isIncomplete(replica)) return
     if (!this.#isEligible(brokerId, replica.brokerEpoch)) return
-    this.#propose({ kind: 'pendingExpand', isr: this.#state.isr, adding: brokerId })
+    if (replica.isRecordedIncomplete || this.hasAcknowledgedRecords(replica))
+      this.#propose({ kind: 'pendingExpand', isr: this.#state.isr, adding: brokerId })
+    else if (!this.hasEnoughReplicas)
+      this.proposeIncomplete([...new Set(this.incompleteFollowers).add(brokerId)], nowMs)
   }
 
   #propose(state: IsrState, shrinkReason?: IsrShrinkReason): void {
@@ -532,6 +486,7 @@ export class LeaderState {
         brokerEpoch: this.#progressOf(brokerId)?.brokerEpoch ?? -1,
       })),
       ...(shrinkReason && { shrinkReason }),
+      ...(state.kind === 'pendingIncomplete' && { incompleteReplicas: state.incomplete }),
     }
   }
 
@@ -547,7 +502,7 @@ export class LeaderState {
     }
     if (committed <= this.#highWatermark) return
     for (const replica of this.#followers) {
-      if (this.#maximal.has(replica.brokerId) || !this.#isAboutToJoin(replica, nowMs)) continue
+      if (this.#maximal.has(replica.brokerId) || !this.isAboutToJoin(replica, nowMs)) continue
       if (replica.logEndOffset < committed) this.#awaitsJoiningReplica = true
       committed = Math.min(committed, replica.logEndOffset)
     }
@@ -583,7 +538,7 @@ export class LeaderState {
    * True for a replica outside the ISR that has nearly caught up. The high watermark waits for it,
    * because under load the replica might otherwise never reach it and so never join.
    */
-  #isAboutToJoin(replica: ReplicaProgress, nowMs: number): boolean {
+  isAboutToJoin(replica: ReplicaProgress, nowMs: number): boolean {
     return (
       !replica.isThrottled &&
       replica.logEndOffset >= this.epochStartOffset &&

@@ -256,7 +256,6 @@ export class Produces {
         metrics.batchBytes.record(part.batch.length)
         this.#context.bulkReads.onAppend(part.batch.length)
         metrics.batchRecords.record(part.header.recordCount)
-        if (acks === 1) partition.acksOneEndOffset = log.logEndOffset
         if (acks === -1) this.#leaderSide.syncPolicy.onAcksAll(partition, leading, part.header)
         this.#leaderSide.onAppend(partition, nowMs, window !== null)
       }

@@ -373,10 +373,6 @@ function buildResult(
     errorCode: fields.errorCode ?? errorCodes.NONE,
     leaderEpoch: partition?.leaderEpoch ?? -1,
     highWatermark: partition?.highWatermark ?? -1,
-    acksOneEndOffset:
-      partition && partition.acksOneEndOffset > partition.highWatermark
-        ? partition.acksOneEndOffset
-        : 0,
     syncEndOffset: partition?.syncEndOffset ?? 0,
     logStartOffset: fields.logStartOffset ?? partition?.logStartOffset ?? -1,
     missingFromOffset: fields.missingFromOffset ?? null,

@@ -70,6 +70,14 @@ export interface ReplicaProgress {
   isThrottled: boolean
   /** Null unless the replica is outside the ISR and has reached a target since it left. */
   catchUp: CatchUp | null
+  /** When the replica's log last grew. */
+  advancedMs: number
+  /** The replica may be in the ISR or the ELR, also by a change that the metadata lacks so far. */
+  isElectable: boolean
+  /** The metadata lists the replica as incomplete, and the leader has not proposed to end that. */
+  isRecordedIncomplete: boolean
+  /** When the replica last lagged behind a record with acks=1. */
+  laggedMs: number
 }
 
 export interface FollowerFetch {
@@ -105,6 +113,10 @@ export const newProgress = (
   targetMs: nowMs,
   isThrottled: false,
   catchUp: null,
+  advancedMs: -Infinity,
+  isElectable: false,
+  isRecordedIncomplete: false,
+  laggedMs: -Infinity,
 })
 
 /** `lagMs` is null unless the replica has reached its target or the leader's log end. */
@@ -128,6 +140,7 @@ export function recordFetch(
     replica.targetOffset = leaderEndOffset
     replica.targetMs = nowMs
   }
+  if (fetch.fetchOffset > replica.logEndOffset) replica.advancedMs = nowMs
   replica.brokerEpoch = fetch.brokerEpoch
   replica.partitionEpoch = fetch.partitionEpoch
   replica.logEndOffset = fetch.fetchOffset

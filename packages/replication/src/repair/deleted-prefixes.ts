@@ -203,7 +203,6 @@ export class DeletedPrefixes {
     // A follower that has not fetched yet may not have the older records either.
     if (successor === undefined || successor.logEndOffset < 0) return null
     if (leading.incompleteFollowers.includes(successor.brokerId)) return null
-    leading.beginHandover(this.#context.clock.monotonicMs())
     return leaderRemovalPlan(leading, successor.brokerId)
   }
 }

@@ -130,7 +130,8 @@ export class FaultTracker {
     this.#probeBeforeRepair(action)
     const { leading, image } = this.#partition
     if (this.#successorWait?.leader !== leading) this.#successorWait = null
-    if (leading === null || !this.#isVoluntaryFailover(action)) {
+    if (leading !== null) leading.isDraining = this.#isVoluntaryFailover(action)
+    if (leading?.isDraining !== true) {
       this.#successorWait = null
       return
     }
@@ -201,8 +202,7 @@ export class FaultTracker {
   #preferComplete(successor: BrokerId | null, image: PartitionImage): BrokerId | null {
     const { isr, leaderEpoch } = image
     const incomplete = this.#partition.leading?.incompleteFollowers ?? []
-    if (!(successor === null ? isr : [successor]).some(id => incomplete.includes(id)))
-      return successor
+    if (successor === null || !incomplete.includes(successor)) return successor
     const complete = isr.filter(
       id => id !== this.#context.brokerId && !incomplete.includes(id) && !this.#rejected.has(id),
     )
@@ -227,6 +227,7 @@ export class FaultTracker {
 
   stop(): void {
     this.#readFailure = null
+    if (this.#successorWait !== null) this.#successorWait.leader.isDraining = false
     this.copies.stop()
   }
 

@@ -109,6 +109,7 @@ export class IsrRemovals {
         .map(id => ({ brokerId: id, brokerEpoch: -1 })),
       recovering: false,
       successor: plan.successor,
+      incomplete: null,
       // Local retention shortened this log, so none of the reasons for a failure applies.
       shrinkReason:
         cause === 'tieredPrefix' ? null : ({ reason, lagMs: null, lagRecords: null } as const),

@@ -6,9 +6,8 @@ import { type RaftDriver, FailureDetector } from '@trimaran/raft'
 import { dialTimeoutMs, LinkTiming } from '@trimaran/transport/link-state/link-timing'
 import { lanes } from '@trimaran/transport/rpc/peer-links'
 import type { PeerRpc } from '@trimaran/transport/rpc/peer-rpc'
-import { FullSessions } from './full-sessions.ts'
 import type { ClusterNodeOptions } from './node-options.ts'
-import { QuorumLease, type QuorumView } from './quorum-lease.ts'
+import { QuorumLease } from './quorum-lease.ts'
 
 /**
  * The timeout of a liveness probe. An unresponsive link is closed sooner than this, so a response
@@ -44,7 +43,6 @@ function fencesDisconnected(settings: Settings, isRefused: boolean): boolean {
 }
 
 interface Detection {
-  readonly incarnationId: string | undefined
   readonly isFast: boolean
   readonly sessionTimeoutMs: number
 }
@@ -68,7 +66,6 @@ interface Ports {
  */
 export class PeerMonitor {
   readonly lease: QuorumLease
-  readonly fullSessions: FullSessions
   readonly #timing: LinkTiming
   readonly #detector = new FailureDetector(nodeId =>
     this.#timing.suspicionTimeoutMs(this.roundTripMs(nodeId)),
@@ -97,11 +94,6 @@ export class PeerMonitor {
     this.#node = node
     this.#rpc = rpc
     const isFast = settings.boolean('silence.detection.enable')
-    const hasNetwork = new Set(options.config.voters.map(({ host }) => host)).size > 1
-    if (hasNetwork && !isFast && fencesDisconnected(settings, true))
-      ports.logEvent('warn', 'a connection reset can lose acks=1 records', {
-        hint: 'remove disconnect.detection.enable=true or silence.detection.enable=false',
-      })
     const sessionTimeoutMs = settings.number('broker.session.timeout.ms')
     this.lease = new QuorumLease({
       ...ports,
@@ -112,7 +104,6 @@ export class PeerMonitor {
           sessionTimeoutMs,
           ...voters.map(({ nodeId }) => this.#peerDetection.get(nodeId)?.sessionTimeoutMs ?? 0),
         ),
-      onSessionRequest: isNeeded => this.fullSessions.onRequest(options.config.nodeId, isNeeded),
       reconnectMs: voters =>
         Math.max(0, ...voters.map(({ nodeId }) => dialTimeoutMs(this.roundTripMs(nodeId)))),
       // Any voter can become the controller. The active one reports fast fencing in heartbeat
@@ -121,51 +112,23 @@ export class PeerMonitor {
         isFast ||
         node.broker?.usesFastFailureDetection === true ||
         voters.some(({ nodeId }) => this.#peerDetection.get(nodeId)?.isFast === true),
-      requestView: (voter, needsFullSession) => this.#requestView(voter, needsFullSession),
-    })
-    this.fullSessions = new FullSessions({
-      nodeId: options.config.nodeId,
-      clock: ports.clock,
-      sessionTimeoutMs,
-      voterIds: () => node.raft.status.voters.map(({ nodeId }) => nodeId),
-      isEnabled: () => isFast || this.lease.isRequired,
-      requestReport: async voter => {
-        const view = await this.#requestView(
-          voter,
-          this.fullSessions.isRequestedBy(options.config.nodeId),
-        )
-        if (view.fullSessions) return view.fullSessions
-        throw new ClusterError('RPC_INVALID', `node ${voter} sent no session report`)
-      },
-      onReported: () => node.controller?.fenceUnreachable(),
+      requestView: voter => rpc.request(voter, 'describeQuorum', { isLocal: true }, probeTimeoutMs),
     })
   }
 
-  /** Call this after the requests of the previous link have failed, because it may send one. */
   onPeerReachable(nodeId: NodeId): void {
-    const { controllerSettings: settings = [], incarnationId } =
-      this.#options.links.qualityOf?.(nodeId) ?? {}
-    if (incarnationId !== this.#peerDetection.get(nodeId)?.incarnationId)
-      this.fullSessions.onRequest(nodeId, false)
+    const settings = this.#options.links.qualityOf?.(nodeId)?.controllerSettings ?? []
     const valueOf = (name: string): string | undefined =>
       settings.find(({ key }) => key === name)?.value
     this.#peerDetection.set(nodeId, {
-      incarnationId,
       isFast: valueOf('silence.detection.enable')?.toLowerCase() === 'true',
       sessionTimeoutMs: Number(valueOf('broker.session.timeout.ms')) || 0,
     })
-    this.lease.peerConnected(nodeId)
-  }
-
-  onLeaseRequest(nodeId: NodeId, needsFullSession: boolean): QuorumView {
-    this.fullSessions.onRequest(nodeId, needsFullSession)
-    return { ...this.lease.localView(), fullSessions: this.fullSessions.report() }
   }
 
   onPeerActivity(nodeId: NodeId): void {
     const nowMs = this.#ports.clock.monotonicMs()
     this.lease.peerActive(nodeId)
-    this.fullSessions.onPeerActivity(nodeId, nowMs)
     if (!this.#triggersElections && !this.#fencesBrokers) return
     if (this.#detector.recordContact(nodeId, nowMs)) this.#notifyController()
     else if (this.#detector.deadlineMs === Infinity) this.#check()
@@ -180,11 +143,7 @@ export class PeerMonitor {
     this.#detector.markDisconnected(nodeId, suggestsCrash)
     this.#rpc.onPeerDown(nodeId)
     if (suggestsCrash || this.#triggersElections) this.#node.raft.peerDisconnected(nodeId)
-    if (!fences) return
-    const { controller } = this.#node
-    if (controller === null || !this.#allowsFastFencing(nodeId)) return
-    this.fullSessions.refresh()
-    controller.peerDisconnected(nodeId)
+    if (fences && this.#allowsFastFencing) this.#node.controller?.peerDisconnected(nodeId)
   }
 
   /**
@@ -216,16 +175,8 @@ export class PeerMonitor {
    * A controller without a quorum still appends those changes, and commits them after the restart.
    * Sessions expire as usual, in case the shutdown is abandoned.
    */
-  #allowsFastFencing(nodeId: NodeId): boolean {
-    if (this.fullSessions.isRequestedBy(nodeId) || this.#isStoppingWithCluster) return false
-    return this.#options.isClusterStopping?.() !== true
-  }
-
-  #requestView(voter: NodeId, needsFullSession: boolean): Promise<QuorumView> {
-    if (voter === this.#options.config.nodeId)
-      return Promise.resolve(this.onLeaseRequest(voter, needsFullSession))
-    const request = { isLocal: true, needsFullSession }
-    return this.#rpc.request(voter, 'describeQuorum', request, probeTimeoutMs)
+  get #allowsFastFencing(): boolean {
+    return !this.#isStoppingWithCluster && this.#options.isClusterStopping?.() !== true
   }
 
   roundTripMs(nodeId: NodeId): number | null {
@@ -292,7 +243,6 @@ export class PeerMonitor {
   #notifyController(): void {
     const { controller } = this.#node
     if (!this.#fencesBrokers || controller === null) return
-    const suspects = [...this.#detector.suspects].filter(([id]) => this.#allowsFastFencing(id))
-    controller.peersUnresponsive(new Map(suspects))
+    controller.peersUnresponsive(new Map(this.#allowsFastFencing ? this.#detector.suspects : []))
   }
 }

@@ -32,7 +32,7 @@ export async function servePeerRequest<K extends PeerRequestKind>(
     const kind: PeerRequestKind = call
     if (kind === 'clientRequest') return await serveRelayed(from, request as never, options)
     if (kind === 'describeQuorum' && 'isLocal' in request && request.isLocal)
-      return peerMonitor.onLeaseRequest(from, request.needsFullSession === true)
+      return peerMonitor.lease.localView()
     if (!isBrokerCall(kind)) {
       const controller = await activation.whenActive()
       return await controller.request(kind, request as never)

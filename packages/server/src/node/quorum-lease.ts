@@ -28,10 +28,8 @@ export interface QuorumLeaseOptions {
   readonly sessionTimeoutMs: (voters: Voters) => number
   /** The quorum counts as lost after a session timeout without a controller, plus this long. */
   readonly reconnectMs: (voters: Voters) => number
-  /** Records this node's own request for a full session, or its release. */
-  readonly onSessionRequest: (isNeeded: boolean) => void
   readonly isFastFencingEnabled: (voters: Voters) => boolean
-  readonly requestView: (voter: NodeId, needsFullSession: boolean) => Promise<QuorumView>
+  readonly requestView: (voter: NodeId) => Promise<QuorumView>
 }
 
 /** One request to every voter for its view of the quorum, and the responses so far. */
@@ -55,9 +53,6 @@ export class QuorumLease implements LeaderLease {
   #rounds: Round[] = []
   #confirmedMs = -Infinity
   #requestedMs = -Infinity
-  /** Since when every round has asked the voters for a full session, or null if none does. */
-  #holdsSessionSinceMs: number | null = null
-  #hasHeldSession = false
   #retriesWithoutController = 0
   #controllerReachedMs = -Infinity
   /**
@@ -103,26 +98,6 @@ export class QuorumLease implements LeaderLease {
     })
   }
 
-  holdsSession(sinceMs = -Infinity): boolean {
-    const heldSinceMs = this.#holdsSessionSinceMs ?? this.#options.clock.monotonicMs()
-    if (this.#holdsSessionSinceMs === null) this.#announce(heldSinceMs)
-    return this.isValid(Math.max(sinceMs, heldSinceMs))
-  }
-
-  releaseSession(): void {
-    this.#announce(null)
-  }
-
-  /** A voter that was disconnected may have missed a request for a full session, or its release. */
-  peerConnected(nodeId: NodeId): void {
-    if (this.#hasHeldSession && this.#voters.some(voter => voter.nodeId === nodeId))
-      this.#announce(this.#holdsSessionSinceMs)
-  }
-
-  onRenewal(listener: () => void): void {
-    this.#listeners.add(listener)
-  }
-
   onMetadata(): void {
     this.#confirm()
   }
@@ -144,10 +119,7 @@ export class QuorumLease implements LeaderLease {
     return describeQuorum({ ...status, leaderId, replicas, voters: [] }, clock, () => null)
   }
 
-  /**
-   * Reads the Raft state directly, because `raft.status` is too expensive to build for each produce
-   * request.
-   */
+  /** Reads the Raft state directly, because `raft.status` is too expensive for each request. */
   get #voters(): Voters {
     return this.#options.node.raft.core.state.voters.current
   }
@@ -174,19 +146,6 @@ export class QuorumLease implements LeaderLease {
     return this.#controllerReachedMs <= sinceMs && disconnected.length >= voters.length / 2
   }
 
-  /** Sends a change of the session request at once, and repeats it until a round is confirmed. */
-  #announce(holdsSessionSinceMs: number | null): void {
-    this.#holdsSessionSinceMs = holdsSessionSinceMs
-    this.#hasHeldSession = true
-    this.#options.onSessionRequest(holdsSessionSinceMs !== null)
-    this.#requestedMs = this.#options.clock.monotonicMs()
-    // A round of the same millisecond must not count, because it carried the previous request.
-    this.#confirmedMs = Math.min(this.#confirmedMs, this.#requestedMs - 1)
-    this.#rounds = this.#rounds.filter(({ sentMs }) => sentMs < this.#requestedMs)
-    this.#cancelRetry?.()
-    this.#startRound()
-  }
-
   #renewIfRequested(): void {
     if (this.#cancelRetry === null && this.#confirmedMs < this.#requestedMs) this.#startRound()
   }
@@ -211,7 +170,7 @@ export class QuorumLease implements LeaderLease {
     if (!this.#isWaived && this.#isQuorumLost()) {
       this.#isWaived = true
       this.#options.logEvent('warn', 'serving without a leader lease', {
-        hint: 'no controller is reachable; if this node is partitioned, acks=1 records can be lost',
+        hint: 'no controller is reachable; if this node is partitioned, its clients can get outdated offsets',
       })
     }
     this.#startRound()
@@ -223,7 +182,7 @@ export class QuorumLease implements LeaderLease {
     if (pending >= pendingPerVoterMax) return
     this.#pendingByVoter.set(voter, pending + 1)
     try {
-      const view = await this.#options.requestView(voter, this.#holdsSessionSinceMs !== null)
+      const view = await this.#options.requestView(voter)
       round.views.set(voter, view)
       if (view.leaderId >= 0) this.#onControllerReached()
     } catch (error) {

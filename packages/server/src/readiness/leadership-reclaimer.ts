@@ -27,7 +27,7 @@ interface Options {
 const electionsPerRequest = 1_000
 const requestTimeoutMs = 5_000
 const checkIntervalMs = 1_000
-/** A handover can delay producers, so an election is repeated only a few times, and not at once. */
+/** A rejected election is repeated only a few times, and not at once. */
 const attemptsMax = 3
 const retryIntervalMs = 5_000
 /** The default interval of the controller's rebalance, which handles whatever remains. */
@@ -67,9 +67,13 @@ export class LeadershipReclaimer {
   readonly #shouldLead = ({ replicas, leader }: PartitionImage): boolean =>
     replicas[0] === this.#options.nodeId && leader !== this.#options.nodeId
 
-  readonly #isElectable = ({ leader, isr, partition }: PartitionImage, topicId: TopicId): boolean =>
+  readonly #isElectable = (
+    { leader, isr, partition, incompleteReplicas }: PartitionImage,
+    topicId: TopicId,
+  ): boolean =>
     leader !== noLeader &&
     isr.includes(this.#options.nodeId) &&
+    incompleteReplicas?.includes(this.#options.nodeId) !== true &&
     !this.#options.node.isOnFullDisk(topicId, partition)
 
   #scan<Result>(steps: Steps<Result>): Result | Promise<Result> {

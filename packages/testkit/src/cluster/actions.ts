@@ -88,8 +88,6 @@ export async function moveLeader(
   const elected = await admin.request('electLeaders', {
     kind: 'preferred',
     partitions: [{ topic, partition }],
-    // A paused leader cannot confirm its successor.
-    skipsHandover: !candidates.includes(state.leader),
     asker: null,
   })
   requireSuccess(`moveLeader: ${name}`, elected.partitions[0] ?? elected)

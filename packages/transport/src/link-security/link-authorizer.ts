@@ -36,8 +36,6 @@ function requiredScopeOfCall({ kind, call, body }: Call, direction: Direction): 
     case 'appendDeadLetters':
     case 'resumeDeadLetters':
       return 'inter-broker'
-    case 'prepareHandover':
-      return 'controller'
     // Controllers also send this call to brokers, and it carries only an offset.
     case 'awaitMetadata':
       return 'any'

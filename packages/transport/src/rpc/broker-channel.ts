@@ -18,8 +18,6 @@ import {
   awaitMetadataMaxMs,
   type AwaitMetadataRequest,
   type MetadataChannel,
-  type PrepareHandoverRequest,
-  type PrepareHandoverResponse,
 } from '@trimaran/metadata'
 import type {
   CopyCheckChannel,
@@ -135,9 +133,6 @@ interface BrokerRpcTarget {
   awaitMetadata(request: AwaitMetadataRequest): Promise<void>
   readonly replicas: {
     checkCopy(request: CheckCopyRequest): Promise<CheckCopyResponse>
-    readonly handovers: {
-      prepare(request: PrepareHandoverRequest): Promise<PrepareHandoverResponse>
-    }
   }
   readonly transactions: {
     addOrVerify(request: AddOrVerifyRequest): Promise<AddOrVerifyResponse>
@@ -162,7 +157,6 @@ export const brokerRpcHandlers: {
 } = {
   replicaFetch: (broker, request) => broker.replicaFetch(request),
   checkCopy: (broker, request) => broker.replicas.checkCopy(request),
-  prepareHandover: (broker, request) => broker.replicas.handovers.prepare(request),
   addOrVerify: (broker, request) => broker.transactions.addOrVerify(request),
   writeMarkers: (broker, request) =>
     broker.transactions.writeMarkers(request).then(markerResultsToWire),

@@ -26,9 +26,6 @@ import {
   controllerCalls,
   type ControllerRequests,
   type AwaitMetadataRequest,
-  prepareHandover,
-  type PrepareHandoverRequest,
-  type PrepareHandoverResponse,
 } from '@trimaran/metadata'
 import type { HistoryName, Message } from '@trimaran/raft'
 import type {
@@ -59,7 +56,6 @@ import type { MessageCodec, Reader } from './wire.ts'
 export interface BrokerRequests {
   replicaFetch: { request: ReplicaFetchRequest; response: ReplicaFetchResponse }
   checkCopy: { request: CheckCopyRequest; response: CheckCopyResponse }
-  prepareHandover: { request: PrepareHandoverRequest; response: PrepareHandoverResponse }
   addOrVerify: { request: AddOrVerifyRequest; response: AddOrVerifyResponse }
   writeMarkers: { request: WriteMarkersRequest; response: WireMarkerResults }
   awaitMetadata: { request: AwaitMetadataRequest; response: Record<string, never> }
@@ -156,7 +152,6 @@ const awaitMetadata = { number: 21, request: { metadataOffset: int(1) }, respons
 const brokerCalls = {
   replicaFetch,
   checkCopy,
-  prepareHandover,
   addOrVerify,
   writeMarkers,
   awaitMetadata,

@@ -53,7 +53,7 @@ const fetchResult: FieldsOf<ReplicaFetchResult> = {
   wasPrefixTiered: bool(16),
   fetchOffset: int(17),
   fragment: nullable(message(18, { startByte: int(1), totalBytes: int(2) })),
-  acksOneEndOffset: int(19),
+  // Field 19 is reserved, because 0.7.0 sends it.
   wasOnlyUnverified: bool(20),
   missingToOffset: nullable(int(21)),
   syncEndOffset: int(22),

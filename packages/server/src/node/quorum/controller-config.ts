@@ -3,7 +3,6 @@ import type { ControllerConfig } from '@trimaran/controller'
 import type { Settings } from '@trimaran/metadata'
 import { isRecoveredHistory, type RaftDriver } from '@trimaran/raft'
 import type { AddressBook } from '../address-book.ts'
-import type { FullSessions } from '../full-sessions.ts'
 import type { NodeConfig } from '../node-options.ts'
 import { describeQuorum } from '../status/node-status.ts'
 import { fencesUnresponsive } from '../peer-monitor.ts'
@@ -12,13 +11,11 @@ export function buildControllerConfig(
   config: NodeConfig,
   settings: Settings,
   { raft, clock, addresses }: { raft: RaftDriver; clock: Clock; addresses: AddressBook },
-  fullSessions: () => FullSessions,
 ): ControllerConfig {
   return {
     clusterId: config.clusterId,
     sessionTimeoutMs: settings.number('broker.session.timeout.ms'),
     detectsUnresponsiveNodes: fencesUnresponsive(settings),
-    needsFullSession: (id, hasContacted) => fullSessions().isNeededBy(id, hasContacted),
     staticBrokerConfig: config.properties,
     balancesFailovers: settings.boolean('leader.failover.balance.enable'),
     autoLeaderRebalanceEnable: settings.boolean('auto.leader.rebalance.enable'),

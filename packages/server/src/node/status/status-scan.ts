@@ -24,7 +24,7 @@ export function* scanStatusSources(node: ClusterNode): Steps<ScannedSources> {
   const replicas = node.broker?.replicas
   const sizes = logDirs && (yield* logDirs.measure())
   const tier = replicas?.tiering ? yield* replicas.tiering.reporter.statusInSteps() : null
-  const lastCopies = replicas && (yield* replicas.handovers.countLastCopies())
+  const lastCopies = replicas && (yield* replicas.lastCopies.count())
   return {
     ...node.statusSourcesWith(lastCopies ? replicas.warningsWith(lastCopies) : []),
     lastCopyCount: lastCopies?.total ?? 0,
