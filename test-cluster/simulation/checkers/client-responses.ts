@@ -62,7 +62,6 @@ export class ClientResponseChecker {
     readonly acks: number
   }): void {
     const { topicId, partition, baseOffset, values, acks } = reported
-    if (acks === 1) this.leases.acknowledged(reported)
     const log = this.#logs.log(topicId, partition)
     const holds = (batch: StoredBatch | undefined): boolean =>
       batch?.values?.length === values.length &&

@@ -1,27 +1,32 @@
 import type { NodeId } from '@trimaran/common'
 import type { Image, PartitionImage } from '@trimaran/metadata'
 import type { NodeView, ReplicaView } from './cluster-view.ts'
-import type { CommittedLog } from './committed-log.ts'
+import type { CommittedLog, Mirror } from './committed-log.ts'
+import type { LeaderAcks } from './leader-acks.ts'
 import type { ReplicatedLogs } from './replicated-logs.ts'
 import { violated } from './violation.ts'
 
 /**
  * P3: every electable replica has every committed record, so that no election loses data. Electable
  * replicas are the ISR and ELR members whose running incarnation is registered with the controller.
+ * `leaderAcks` checks the same replicas for uncommitted records (P29).
  */
 export function checkIsrCompleteness(options: {
   readonly image: Image
   readonly logs: ReplicatedLogs
   readonly nodes: ReadonlyMap<NodeId, NodeView>
+  readonly leaderAcks: LeaderAcks
 }): void {
-  const { image, logs, nodes } = options
+  const { image, logs, nodes, leaderAcks } = options
   for (const log of logs.changed) {
     const known = image.topicsById.get(log.topicId)?.partitions[log.partition]
-    if (known !== undefined && log.end > 0) checkPartition({ image, log, nodes, known })
+    if (known === undefined) continue
+    leaderAcks.check(log, known, checkPartition({ image, log, nodes, known }))
   }
   logs.changed.clear()
 }
 
+/** Returns the electable replicas. */
 function checkPartition({
   image,
   log,
@@ -32,7 +37,8 @@ function checkPartition({
   readonly log: CommittedLog
   readonly nodes: ReadonlyMap<NodeId, NodeView>
   readonly known: PartitionImage
-}): void {
+}): Mirror[] {
+  const electable: Mirror[] = []
   for (const id of [...known.isr, ...(known.elr ?? [])]) {
     // A last known ELR member may be missing records. It is elected only if no replica has more.
     if (known.lastKnownElr?.includes(id) === true) continue
@@ -43,6 +49,8 @@ function checkPartition({
     const replica = node.replica(log.topicId, log.partition)
     // A replica whose disk has failed serves no request, and its log cannot be read.
     if (replica === undefined || replica.failure !== null) continue
+    electable.push(mirror)
+    if (log.end === 0) continue
     const role = known.isr.includes(id) ? 'ISR' : 'ELR'
     if (mirror.start > log.mayBeginLocallyAt)
       violated(
@@ -71,6 +79,7 @@ function checkPartition({
       )
     }
   }
+  return electable
 }
 
 /**

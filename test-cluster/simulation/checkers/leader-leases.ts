@@ -1,24 +1,14 @@
 import type { NodeId } from '@trimaran/common'
-import type { ReplicatedLogs } from './replicated-logs.ts'
-import { violated } from './violation.ts'
-
-interface AcknowledgedBatch {
-  readonly topicId: string
-  readonly partition: number
-  readonly baseOffset: number
-  readonly values: readonly number[]
-}
 
 /** A response can be in transit for this long, across a network partition or a process pause. */
 const transitMaxMs = 5_000
 
-/** Checks that fast failure detection preserves the guarantees of Kafka's session timeout. */
+/** Tracks when nodes serve without a lease, which is when their reads may be stale. */
 export class LeaderLeases {
   readonly #isFastDetectionEnabled: boolean
   readonly #nowMs: () => number
   /** Until when each node has served without a lease; Infinity while it does. */
   readonly #waivedUntilMs = new Map<NodeId, number>()
-  readonly #acknowledged: AcknowledgedBatch[] = []
 
   constructor(properties: ReadonlyMap<string, string>, nowMs: () => number) {
     this.#nowMs = nowMs
@@ -39,21 +29,5 @@ export class LeaderLeases {
   mayServeStale(nodeId: NodeId): boolean {
     const waivedUntilMs = this.#waivedUntilMs.get(nodeId) ?? -Infinity
     return !this.#isFastDetectionEnabled || this.#nowMs() <= waivedUntilMs + transitMaxMs
-  }
-
-  acknowledged(batch: AcknowledgedBatch): void {
-    this.#acknowledged.push(batch)
-  }
-
-  /**
-   * No record with acks=1 is lost in short pauses and network partitions, one at a time (P19), or
-   * in maintenance without a fault (P29).
-   */
-  checkNoneLost(logs: ReplicatedLogs, invariant: 'P19' | 'P29'): void {
-    for (const { topicId, partition, baseOffset, values } of this.#acknowledged) {
-      const log = logs.log(topicId, partition)
-      if (values.every((value, at) => log?.values[baseOffset + at] === value)) continue
-      violated(invariant, `${log?.name}@${baseOffset} was acknowledged with acks=1 and is lost`)
-    }
   }
 }

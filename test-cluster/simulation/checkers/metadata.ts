@@ -27,7 +27,8 @@ const fnv = (bytes: Uint8Array): number => {
  * - M4: a topic exists with all its partitions or not at all.
  * - P2: the leader is in the ISR, and is not shutting down while another replica could lead. The
  *   ISR is a subset of the replicas and disjoint from the ELR, and the ELR is empty while the ISR
- *   is large enough. A reassignment completes as soon as all target replicas are in sync.
+ *   is large enough. A reassignment completes as soon as all target replicas are in sync and one
+ *   of them can lead. The leader is never recorded as incomplete.
  */
 export class MetadataChecker {
   /** The newest image that any node has. */
@@ -42,6 +43,8 @@ export class MetadataChecker {
     /** Reassignments that reached their target and were not cancelled. */
     reassignmentsDone: 0,
   }
+  /** The coverage points of incomplete replicas. */
+  readonly incompleteMarks: Record<string, number> = {}
   readonly #minIsr: (image: Image, topic: TopicImage) => number
   readonly #hashes = new Map<Offset, number>()
   readonly #offsets = new Map<NodeId, { incarnation: number; endOffset: Offset }>()
@@ -120,6 +123,37 @@ export class MetadataChecker {
     this.#countReassignment(former, after)
   }
 
+  #countIncomplete(image: Image, former: PartitionImage, after: PartitionImage): void {
+    const [was, is] = [former.incompleteReplicas ?? [], after.incompleteReplicas ?? []]
+    const count = (what: string, isReached: boolean): void => {
+      const name = `incomplete replica: ${what}`
+      if (isReached) this.incompleteMarks[name] = (this.incompleteMarks[name] ?? 0) + 1
+    }
+    const added = is.filter(id => !was.includes(id))
+    const removed = was.filter(id => !is.includes(id))
+    const joined = after.isr.filter(id => !former.isr.includes(id))
+    const isSameLeader = after.leader === former.leader
+    const isOffline = after.leader < 0 && !isSameLeader && completeReplicas(after).length > 0
+    count(
+      'recorded in the ISR',
+      added.some(id => after.isr.includes(id)),
+    )
+    count(
+      'recorded in the ELR',
+      added.some(id => after.elr?.includes(id)),
+    )
+    count('withdrawn', isSameLeader && removed.some(id => after.isr.includes(id)))
+    count(
+      'joined the ISR',
+      joined.some(id => is.includes(id)),
+    )
+    count('passed over in an election', after.leader >= 0 && !isSameLeader && is.length > 0)
+    count(
+      'waits for the only complete copy',
+      isOffline && is.some(id => isBrokerActive(image.brokers.get(id))),
+    )
+  }
+
   #countReassignment(former: PartitionImage, after: PartitionImage): void {
     const wasMoving = isMoving(former)
     if (!wasMoving && isMoving(after)) this.counts.reassignmentsBegun++
@@ -142,6 +176,7 @@ export class MetadataChecker {
       const former = before?.partitions[at]
       if (former === undefined || former === partition) continue
       this.#count(former, partition)
+      this.#countIncomplete(image, former, partition)
       if (partition.leaderEpoch < former.leaderEpoch)
         violated('M3', `${name}: the leader epoch decreased`)
       // Every node has its own objects, so only their contents can be compared.
@@ -158,6 +193,14 @@ export class MetadataChecker {
   }
 }
 
+/** The replicas that have every acknowledged record, according to the metadata. */
+export function completeReplicas(partition: PartitionImage): NodeId[] {
+  const { isr, elr = [], lastKnownElr = [], incompleteReplicas = [] } = partition
+  return [...isr, ...elr].filter(
+    id => !lastKnownElr.includes(id) && !incompleteReplicas.includes(id),
+  )
+}
+
 const isMoving = ({ addingReplicas, removingReplicas }: PartitionImage): boolean =>
   addingReplicas.length + removingReplicas.length > 0
 
@@ -169,12 +212,17 @@ const isSame = (a: PartitionImage, b: PartitionImage): boolean =>
   a.isr.join() === b.isr.join() &&
   (a.elr ?? []).join() === (b.elr ?? []).join() &&
   (a.lastKnownElr ?? []).join() === (b.lastKnownElr ?? []).join() &&
+  (a.incompleteReplicas ?? []).join() === (b.incompleteReplicas ?? []).join() &&
   a.replicas.join() === b.replicas.join() &&
   a.addingReplicas.join() === b.addingReplicas.join() &&
   a.removingReplicas.join() === b.removingReplicas.join()
 
 function checkPartition(name: string, partition: PartitionImage, minIsr: number): void {
-  const { leader, isr, replicas, elr = [] } = partition
+  const { leader, isr, replicas, elr = [], incompleteReplicas = [] } = partition
+  if (incompleteReplicas.includes(leader))
+    violated('P2', `${name}: leader ${leader} is recorded as incomplete`)
+  if (!incompleteReplicas.every(id => replicas.includes(id)))
+    violated('P2', `${name}: a broker without a replica is recorded as incomplete`)
   if (leader >= 0 && !isr.includes(leader))
     violated('P2', `${name}: leader ${leader} is not in sync`)
   if (isr.length === 0) violated('P2', `${name}: the ISR is empty`)
@@ -182,11 +230,9 @@ function checkPartition(name: string, partition: PartitionImage, minIsr: number)
     violated('P2', `${name}: the ISR is not a subset of the replicas`)
   if (elr.some(id => isr.includes(id))) violated('P2', `${name}: ISR and ELR overlap`)
   const target = replicas.filter(id => !partition.removingReplicas.includes(id))
-  // A reassignment that removes the leader waits for its handover. P16 checks that it ends.
-  const mayAwaitHandover = partition.removingReplicas.some(id =>
-    leader < 0 ? isr.includes(id) : id === leader,
-  )
-  if (isMoving(partition) && !mayAwaitHandover && target.every(id => isr.includes(id))) {
+  // A reassignment waits until a target replica can lead. P16 checks that it ends.
+  const hasSuccessor = target.some(id => !incompleteReplicas.includes(id))
+  if (isMoving(partition) && hasSuccessor && target.every(id => isr.includes(id))) {
     violated(
       'P2',
       `${name}: ${target.join(' ')} are in sync, but the reassignment has not completed`,

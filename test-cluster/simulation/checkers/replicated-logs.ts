@@ -33,6 +33,8 @@ export class ReplicatedLogs {
   truncations = 0
   /** Called when a leader commits records, with the size of its ISR. */
   onCommit: ((replica: ReplicaView, inSyncCount: number) => void) | null = null
+  /** Called for each batch that is found in a replica's log. */
+  onStored: ((mirror: Mirror, batch: StoredBatch) => void) | null = null
   /** The checkers of coordinators, in a cluster with transactions or the new types of groups. */
   readonly watches: LogWatch[] = []
   /** Counts logs with offset gaps, for the coverage points in coverage-points.ts. */
@@ -234,6 +236,7 @@ export class ReplicatedLogs {
         const isGap = batch.baseOffset > mirror.end
         if (isGap && !mirror.hasGaps) this.#noteGaps(mirror, replica, isOpened)
         mirror.batches.push(batch)
+        this.onStored?.(mirror, batch)
         mirror.remains.delete(batch.baseOffset)
         if (header.crc !== batch.crc && log.compaction !== null) {
           const remains = log.compaction.remains(batch, { header, bytes: content }, by)

@@ -97,7 +97,7 @@ export class BadDisks {
   }
 
   /**
-   * P25: describes a partition whose leader has a hung disk although another replica is in sync.
+   * P25: describes a partition whose leader has a hung disk although an in-sync replica could lead.
    */
   readonly missingFailover = (): string | null => {
     const { nodes, image } = this.#options
@@ -105,7 +105,10 @@ export class BadDisks {
     const hung = nodes.find(({ disks, node }) => disks.holdsIo && node?.diskState !== 'exhausted')
     if (hung === undefined) return null
     for (const { name, partitions } of image().topicsById.values()) {
-      const led = partitions.find(({ leader, isr }) => leader === hung.id && isr.length > 1)
+      const led = partitions.find(
+        ({ leader, isr, incompleteReplicas = [] }) =>
+          leader === hung.id && isr.some(id => id !== leader && !incompleteReplicas.includes(id)),
+      )
       if (led) return `node ${hung.id} leads ${name}-${led.partition} with a hung disk`
     }
     return null

@@ -28,6 +28,10 @@ export class NodeDisks extends Device {
     /** The replica was on one of several disks, which was then replaced or restored. */
     lostDisk: new Set<string>(),
   }
+  /** How often a disk has lost power, or was wiped, restored or removed. */
+  lossCount = 0
+  /** How often an operator has changed each replica's files, by `replicaNameOf`. */
+  readonly harmCounts = new Map<string, number>()
   #lastNumber = 1
   readonly #watch: StoreWatch
   readonly #options: DeviceOptions
@@ -122,6 +126,7 @@ export class NodeDisks extends Device {
 
   /** Call this before a disk is replaced or restored. */
   noteLossOf({ logs, path, renamedFolders }: Device): void {
+    this.lossCount++
     if (this.secondaries.length === 0) return
     const folders = [...logs.list(path).map(name => `${path}/${name}`), ...renamedFolders]
     for (const folder of folders) this.replicaFaults.lostDisk.add(replicaNameOf(folder))
@@ -157,6 +162,7 @@ export class NodeDisks extends Device {
   }
 
   override crash(mode: CrashMode): void {
+    if (mode !== 'process') this.lossCount++
     this.quorum.crash()
     super.crash(mode)
     for (const device of this.secondaries) device.crash(mode)

@@ -141,7 +141,7 @@ export class Nemesis {
   }
 
   /** Ends all faults: repairs the network and starts nodes that are down or whose disk fails. */
-  heal(): void {
+  heal(beforeStarts: () => void): void {
     this.#isOver = true
     const { network, nodes } = this.#options
     network.heal()
@@ -152,8 +152,9 @@ export class Nemesis {
       for (const device of node.disks.all) growVolume(device)
       // A failed log directory works again only in a new process.
       if (node.hasFailingDisk && node.isUp) node.crash('process')
-      if (!node.isUp) node.start()
     }
+    beforeStarts()
+    for (const node of nodes) if (!node.isUp) node.start()
   }
 
   /** Ends the disk faults that outlast `heal`. */

@@ -73,7 +73,7 @@ const withGroupFaults = (swarm: Swarm): Swarm => ({
   faults: [series(['kill', 'stop', 'cut', 'pause', 'bridge', 'cut-clients'], 500, 3_000)],
 })
 
-/** Uses the shipped timeouts and healthy disks, so that no acks=1 record may be lost. */
+/** Produces with acks=1, with the shipped timeouts and healthy disks. */
 const underAcksOne = (swarm: Swarm): Swarm => ({
   ...withoutTimeouts(
     hurried(busy(swarm), {
@@ -346,7 +346,7 @@ export const focusNames = Object.keys(focuses) as readonly FocusName[]
 export const isFocusName = (name: string): name is FocusName => Object.hasOwn(focuses, name)
 
 /**
- * One seed in 16 gets the focus `pauses`, because overlapping faults may lose acks=1 records. One
+ * One seed in 16 gets the focus `pauses`, because P26 to P28 need healthy disks and links. One
  * in 16 of the others gets `logDirs`, one in 12 of the rest gets `links`, and one in 24 of the
  * remainder gets `rejoins`. One in 12 of those left gets `machines`.
  */

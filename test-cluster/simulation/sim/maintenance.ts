@@ -3,6 +3,7 @@
  * preferred leaders and reassign partitions. Nothing fails, so nothing may be lost (P29).
  */
 import type { Prng } from '@trimaran/common'
+import { awaitElections } from './availability.ts'
 import type { SimNode } from './node-host.ts'
 import type { Stage } from './operators/stage.ts'
 import type { Swarm } from './swarm.ts'
@@ -46,6 +47,7 @@ export function runMaintenance(stage: Stage, world: World, random: Prng, forMs: 
     }
     stage.stop(node)
     stage.runFor(random.between(0, 1_500))
+    awaitElections(stage)
     node.start()
     stage.runUntil(`start of node ${node.id}`, 60_000, () => hasRejoined(node))
     stage.runFor(random.between(0, 500))

@@ -385,7 +385,10 @@ export class SimNode {
   /** Modifies the partition directory at `path` of a stopped node. */
   harm(path: string, change: () => void): void {
     this.#losesLogs()
-    this.disks.replicaFaults.operator.add(replicaNameOf(path))
+    const { replicaFaults, harmCounts } = this.disks
+    const name = replicaNameOf(path)
+    replicaFaults.operator.add(name)
+    harmCounts.set(name, (harmCounts.get(name) ?? 0) + 1)
     this.disks.fails = noFault
     change()
   }

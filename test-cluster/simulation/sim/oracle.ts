@@ -7,6 +7,7 @@ import { Histories } from '../checkers/histories.ts'
 import { checkIsrCompleteness, ReplicationQuorum } from '../checkers/isr-completeness.ts'
 import { JournalChecker } from '../checkers/journal.ts'
 import { LastCopies } from '../checkers/last-copies.ts'
+import { LeaderAcks } from '../checkers/leader-acks.ts'
 import { LeaderLeases } from '../checkers/leader-leases.ts'
 import { MetadataChecker } from '../checkers/metadata.ts'
 import { OneDiskLoss } from '../checkers/one-disk-loss.ts'
@@ -19,6 +20,7 @@ import {
   TransactionChecker,
   type TransactionWatch,
 } from '../checkers/transactions/transaction-checker.ts'
+import { AvailabilityChecker } from './availability.ts'
 import { parseRecordNumber } from './clients/values.ts'
 import { cleanedSuffix } from './disk.ts'
 import { HealthChecker } from './health-checker.ts'
@@ -43,6 +45,7 @@ export class Oracle {
   readonly metadata: MetadataChecker
   readonly logs: ReplicatedLogs
   readonly health: HealthChecker
+  readonly availability: AvailabilityChecker
   readonly clients: ClientResponseChecker
   /** This is null in a cluster without transactions. */
   readonly transactions: TransactionChecker | null
@@ -54,6 +57,15 @@ export class Oracle {
   readonly tier: TierChecker | null = null
   /** This is null if the seed configures replication. */
   readonly oneDiskLoss: OneDiskLoss | null
+  readonly #leaderAcks = new LeaderAcks({
+    lossCount: (nodeId, { name }) => {
+      const disks = this.#nodes[nodeId - 1]?.disks
+      return (disks?.lossCount ?? 0) + (disks?.harmCounts.get(name.toLowerCase()) ?? 0)
+    },
+    isDamaged: (nodeId, { name, mirrors }) =>
+      mirrors.get(nodeId)?.isRotten === true ||
+      this.#nodes[nodeId - 1]?.disks.replicaFaults.readErrors.has(name.toLowerCase()) === true,
+  })
   readonly #replicationQuorum = new ReplicationQuorum()
   readonly #healthyFollowers: HealthyFollowers | null
   readonly #world: World
@@ -92,7 +104,12 @@ export class Oracle {
     }))
     this.health = new HealthChecker(nodes, this)
     this.logDirs = swarm.logDirs ? new LogDirChecker(nodes, this, swarm) : null
-    this.clients.onLeaderAck = (log, batch) => this.health.acknowledged(log, batch)
+    this.availability = new AvailabilityChecker(nodes, this, properties)
+    this.logs.onStored = (mirror, batch) => this.#leaderAcks.stored(mirror, batch)
+    this.clients.onLeaderAck = (log, batch) => {
+      this.health.acknowledged(log, batch)
+      if (this.#leaderAcks.acknowledged(log, batch)) this.logs.changed.add(log)
+    }
     this.transactions =
       options.transactions &&
       new TransactionChecker(this.logs, {
@@ -142,6 +159,7 @@ export class Oracle {
       ...this.metadata.counts,
       ...this.journal.counts,
       ...this.health.counts,
+      ...this.#leaderAcks.counts,
       ...this.tier?.counts,
       truncations: this.logs.truncations,
     }
@@ -155,6 +173,8 @@ export class Oracle {
       'reassignment: done': reassignmentsDone,
       'retention: batches deleted': this.logs.starts.retained,
       'offsets: pending at failover': this.pendingOffsetsLoaded,
+      'acks=1: acknowledged before the commit': this.#leaderAcks.counts.uncommittedAcks,
+      ...this.metadata.incompleteMarks,
       ...this.compactionMarks,
       ...Object.fromEntries([...this.#replicationQuorum.marks].map(state => [state, 1])),
     }
@@ -288,13 +308,17 @@ export class Oracle {
       }
     }
     this.health.checkProgress(image, this.#world.nowMs)
-    if (this.logs.changed.size > 0) {
-      checkIsrCompleteness({ image, logs: this.logs, nodes: this.#views })
-    }
+    this.availability.check(this.#world.nowMs)
+    if (this.logs.changed.size > 0) this.#checkCompleteness()
     if (simNode !== undefined) this.logDirs?.look(simNode, view)
     this.#replicationQuorum.look(view, image, isNews)
     if (!isNews) return
     for (const other of this.#views.values()) this.#replicationQuorum.look(other, image, true)
+  }
+
+  #checkCompleteness(): void {
+    const { logs, metadata, views: nodes } = this
+    checkIsrCompleteness({ image: metadata.latest, logs, nodes, leaderAcks: this.#leaderAcks })
   }
 
   #notePolicies(): void {
@@ -369,6 +393,7 @@ export class Oracle {
   }
 
   atEnd(): void {
+    this.#checkCompleteness()
     this.oneDiskLoss?.end()
     checkStoredSequences(this.logs)
     this.health.atEnd()

@@ -3,6 +3,7 @@ import type { LogLevel, NodeId, Prng } from '@trimaran/common'
 import { History } from 'trimaran/history'
 import { checkHistory } from '../checkers/history-checks.ts'
 import { checkNotFenced } from '../checkers/tolerated-faults.ts'
+import { awaitElections } from './availability.ts'
 import { ClientProgress } from './client-progress.ts'
 import { NodeDisks } from './disk.ts'
 import { ExpectedErrors } from './expected-errors.ts'
@@ -260,7 +261,7 @@ export class Simulation {
     else this.#runFor(seconds * 1000)
     this.#note(0, '== heal')
     this.#network.profile = { ...calmNetwork, bytesPerMs: this.#swarm.network.bytesPerMs }
-    this.#nemesis.heal()
+    this.#nemesis.heal(() => awaitElections(stage))
     this.#workload.ease(0)
     const { badDisks } = this.#nemesis
     const missingFailover = () => badDisks.missingFailover() ?? logDirs?.missingFailover() ?? null
@@ -285,15 +286,12 @@ export class Simulation {
     const moving = logDirs?.unfinishedMove
     if (moving) this.#runUntil('S3: move completion', recoveryMaxMs, () => !moving(), moving)
     const pending = () => (this.#swarm.keepsAcksOne ? uncommittedProblem(this.#nodes) : null)
-    this.#runUntil('P19: commit', recoveryMaxMs, () => !pending(), pending)
+    this.#runUntil('P29: commit', recoveryMaxMs, () => !pending(), pending)
     this.#note(0, '== final reads')
     // An abandoned batch may still be committed later, so check the history before any further
     // event.
     this.#finish('final reads', finalReadsMaxMs, this.#workload.readAll(endOf))
     this.#oracle.atEnd()
-    const { clients, logs } = this.#oracle
-    if (this.#swarm.keepsAcksOne)
-      clients.leases.checkNoneLost(logs, this.#swarm.hasMaintenance ? 'P29' : 'P19')
     checkHistory(this.#history, this.#oracle.logs)
     if (!this.#oracle.isBeyondBudget) this.#oracle.journal.atEnd(this.#history.assignments)
     badDisks.endReadErrors()

@@ -176,9 +176,9 @@ export interface Swarm {
   }[]
   readonly producers: number
   readonly plainProducers: number
-  /** The plain producers use acks=1, and the faults are mild enough to lose no record (P19). */
+  /** All plain producers use acks=1, and the disks are healthy. */
   readonly keepsAcksOne?: true
-  /** Nodes restart cleanly instead of failing, so no acknowledged record may be lost (P29). */
+  /** Nodes restart cleanly instead of failing. */
   readonly hasMaintenance?: true
   /** The faults are within the configured timeouts, so no broker may be fenced (L1). */
   readonly keepsBrokers?: true
@@ -376,7 +376,7 @@ function drawCluster(random: Prng, nodeCount: number): Swarm {
       configs: [],
     })),
     producers: random.between(1, 3),
-    plainProducers: random.between(0, 2),
+    plainProducers: random.pick([0, 1, 1, 2, 2]),
     consumers: random.between(1, 2),
     members: random.pick([0, 2, 3]),
     memberLifeMs: random.pick([0, 2_500, 6_000]),

@@ -182,7 +182,7 @@ export class Workload {
     if (this.hasCordonedBrokers) this.#spawn('growth', this.#addBrokers())
     for (let at = 0; at < this.#swarm.producers; at++) this.#produce(at, -1, true)
     for (let at = 0; at < this.#swarm.plainProducers; at++) {
-      const acks = this.#swarm.keepsAcksOne ? 1 : this.#random.pick([-1, 1, 0] as const)
+      const acks = this.#swarm.keepsAcksOne ? 1 : this.#random.pick([-1, 1, 1, 1, 0] as const)
       this.#produce(this.#swarm.producers + at, acks, false)
     }
     for (let at = 0; at < this.#swarm.consumers; at++) {

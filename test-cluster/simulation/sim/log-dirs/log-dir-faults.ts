@@ -171,6 +171,7 @@ export class LogDirFaults {
     device.isMounted = true
     if (random.chance(1, 3)) {
       victim.lostWrites = true
+      victim.disks.lossCount++
       device.crash(random.pick(crashModes.filter(mode => mode !== 'process')))
       return this.#note(victim, device, 'lost its page cache')
     }

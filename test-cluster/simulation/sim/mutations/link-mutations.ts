@@ -2,8 +2,6 @@ import { at, type Mutation, testIn } from './mutation.ts'
 
 const timing = at('transport/src/link-state/link-timing.ts')
 const monitor = at('server/src/node/peer-monitor.ts')
-const fullSessions = at('server/src/node/full-sessions.ts')
-const leaseTest = testIn('server/test/leader-lease.ci.test.ts')
 
 export const linkMutations = {
   redialIgnoresRoundTrip: {
@@ -37,26 +35,5 @@ export const linkMutations = {
       ),
     ],
     focus: 'links',
-  },
-  fullSessionNotInherited: {
-    row: null,
-    rule: 'a new controller ignores the requests for a full session that other voters received',
-    edits: [fullSessions('ids.includes(brokerId)', 'false')],
-    isBeyondSeeds: true,
-    test: leaseTest(
-      'a new controller that missed the request for a full session grants it (refused: %s)',
-    ),
-  },
-  rebalancesUnreplicated: {
-    row: null,
-    rule: 'the leader rebalance replaces a leader that has skipped its followers',
-    edits: [
-      at('controller/src/partitions/elections.ts')(
-        'electsIncompleteReplica(cluster, record)',
-        'false',
-      ),
-    ],
-    isBeyondSeeds: true,
-    test: leaseTest('the leader rebalance waits while the current leader skips its followers'),
   },
 } as const satisfies Record<string, Mutation>

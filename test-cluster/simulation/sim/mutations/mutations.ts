@@ -1,10 +1,10 @@
 import { accessMutations } from './access-mutations.ts'
+import { acksOneMutations } from './acks-one-mutations.ts'
 import { compactionMutations } from './compaction-mutations.ts'
 import { controlMutations } from './control-mutations.ts'
 import { defaultReplicationMutations } from './default-replication-mutations.ts'
 import { diskMutations } from './disk-mutations.ts'
 import { groupMutations } from './group-mutations.ts'
-import { handoverMutations } from './handover-mutations.ts'
 import { isrMutations } from './isr-mutations.ts'
 import { journalMutations } from './journal-mutations.ts'
 import { leaseMutations } from './lease-mutations.ts'
@@ -28,7 +28,7 @@ import { transactionMutations } from './transaction-mutations.ts'
 const all = {
   ...raftMutations,
   ...replicationMutations,
-  ...handoverMutations,
+  ...acksOneMutations,
   ...isrMutations,
   ...defaultReplicationMutations,
   ...leaseMutations,

@@ -91,7 +91,7 @@ export const replicationMutations = {
     rule: 'the committed ISR bounds the high watermark, not the maximal one',
     edits: [
       leader('const brokerId of this.#maximal', 'const brokerId of this.#state.isr'),
-      leader('!this.#isAboutToJoin(replica, nowMs)', 'true'),
+      leader('!this.isAboutToJoin(replica, nowMs)', 'true'),
     ],
     focus: 'failovers',
     test: leaderTest(
@@ -331,7 +331,7 @@ export const replicationMutations = {
   elrReturns: {
     row: null,
     rule: 'a replica that left the ELR rejoins the ISR based on an earlier fetch',
-    edits: [leader('if (!isInIsrOrElr(image, replica.brokerId))', 'if (replica.brokerId < 0)')],
+    edits: [leader('if (!replica.isElectable)', 'if (replica.brokerId < 0)')],
     isBeyondSeeds: true,
     test: leaderTest('a replica that has left the ELR joins only with a later fetch'),
   },

@@ -1,0 +1,105 @@
+import type { NodeId } from '@trimaran/common'
+import type { PartitionImage } from '@trimaran/metadata'
+import type { CommittedLog, Mirror } from './committed-log.ts'
+import type { StoredBatch } from './stored-batch.ts'
+import { violated } from './violation.ts'
+
+/** What the injected faults have done to the replicas. The cluster's own opinion does not count. */
+export interface ReplicaFaults {
+  /** Increases whenever the replica's machine loses power, or its files are removed or replaced. */
+  lossCount(nodeId: NodeId, log: CommittedLog): number
+  /** True if the replica's records were corrupted or made unreadable, even if nobody noticed. */
+  isDamaged(nodeId: NodeId, log: CommittedLog): boolean
+}
+
+/**
+ * P29: a batch that was acknowledged with acks=1 is lost only if faults have struck all its copies.
+ * Until then, every replica that is recorded as complete has it. This follows a batch until it is
+ * committed; from then on, P1, P3 and P17 protect it like one with acks=all.
+ */
+export class LeaderAcks {
+  readonly counts = { uncommittedAcks: 0, acksLostWithAllCopies: 0 }
+  readonly #faults: ReplicaFaults
+  readonly #uncommitted = new Map<CommittedLog, StoredBatch[]>()
+  /** The replicas that have stored each batch, with their `lossCount` at that time. */
+  readonly #copies = new Map<StoredBatch, Map<NodeId, number>>()
+
+  constructor(faults: ReplicaFaults) {
+    this.#faults = faults
+  }
+
+  /** Reading a log again, as after a restart, creates no new copy. */
+  stored({ nodeId, log, before }: Mirror, batch: StoredBatch): void {
+    if (batch.values === null || log.committedAt(batch.baseOffset) === batch) return
+    const copies = this.#copies.get(batch) ?? new Map<NodeId, number>()
+    if (before !== null && copies.has(nodeId)) return
+    this.#copies.set(batch, copies.set(nodeId, this.#faults.lossCount(nodeId, log)))
+  }
+
+  /** Returns true if the batch is not committed yet, so that its partition needs a check. */
+  acknowledged(log: CommittedLog, batch: StoredBatch): boolean {
+    if (log.committedAt(batch.baseOffset) === batch) return false
+    this.counts.uncommittedAcks++
+    const batches = this.#uncommitted.get(log)
+    if (batches) batches.push(batch)
+    else this.#uncommitted.set(log, [batch])
+    return true
+  }
+
+  /** `electable` has the running ISR and ELR members that are not in the last known ELR. */
+  check(log: CommittedLog, known: PartitionImage, electable: readonly Mirror[]): void {
+    const batches = this.#uncommitted.get(log)
+    if (batches === undefined) return
+    const complete = electable.filter(({ nodeId }) => !known.incompleteReplicas?.includes(nodeId))
+    const remaining: StoredBatch[] = []
+    let verified: StoredBatch | undefined
+    for (const batch of batches.toReversed()) {
+      const isDecided = batch.baseOffset < log.end
+      // A log that has a batch also has the earlier ones of the same epoch.
+      const isImplied =
+        batch.leaderEpoch === verified?.leaderEpoch && batch.baseOffset < verified.baseOffset
+      const problem = isImplied && !isDecided ? null : describeLoss(log, batch, complete)
+      if (problem !== null) this.#requireAllCopiesStruck(log, batch, known, problem)
+      else if (!isDecided) {
+        remaining.push(batch)
+        verified = batch
+      }
+    }
+    if (remaining.length > 0) this.#uncommitted.set(log, remaining.reverse())
+    else this.#uncommitted.delete(log)
+  }
+
+  #requireAllCopiesStruck(
+    log: CommittedLog,
+    batch: StoredBatch,
+    { replicas }: PartitionImage,
+    problem: string,
+  ): void {
+    const copies = [...(this.#copies.get(batch) ?? [])]
+    const spared = copies
+      .filter(([id, count]) => this.#faults.lossCount(id, log) === count)
+      .map(([id]) => id)
+      .filter(id => !this.#faults.isDamaged(id, log))
+    // A copy that a reassignment has deleted cannot help, but that alone excuses no loss.
+    if (spared.length === copies.length || spared.some(id => replicas.includes(id))) {
+      violated(
+        'P29',
+        `${log.name}@${batch.baseOffset} (epoch ${batch.leaderEpoch}) was acknowledged with ` +
+          `acks=1, and no fault has struck its copies on ${spared.join(' ')}, but ${problem}`,
+      )
+    }
+    this.counts.acksLostWithAllCopies++
+  }
+}
+
+function describeLoss(
+  log: CommittedLog,
+  batch: StoredBatch,
+  complete: readonly Mirror[],
+): string | null {
+  const { baseOffset } = batch
+  if (baseOffset < log.end)
+    return log.committedAt(baseOffset) === batch ? null : 'another batch is committed there'
+  const lacking = complete.find(mirror => mirror.at(baseOffset) !== batch)
+  return lacking ? `node ${lacking.nodeId} is recorded as complete and does not have it` : null
+}
