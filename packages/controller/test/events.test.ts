@@ -70,6 +70,7 @@ test('a killed leader is a chain from the lost node to the new leaders and the s
       reason: 'fenced',
       rule: 'isr',
       partitionStates: ['online', 'online'],
+      acksOne: expect.any(String),
     },
     cost: { pauseMs: 0 },
   })

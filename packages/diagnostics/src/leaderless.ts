@@ -1,7 +1,7 @@
 /**
  * Explains why a partition has no leader, and what an operator can do about it. Pure and
  * independent of the server, because the CLI also uses it for other Kafka clusters. A replica is
- * complete if it has every committed record.
+ * complete if it has every acknowledged record.
  */
 import { type BrokerId, type Offset, shellQuote } from '@trimaran/common'
 import { capitalize, formatList, formatNodes } from '@trimaran/common/format'
@@ -382,9 +382,16 @@ function waitingForCompleteReplica(
     complete.length === 1
       ? `${formatNodes(complete)}, the only replica known to have all of its records`
       : `one of ${formatNodes(complete)}, which have all of its records`
+  // The Kafka protocol does not say whether a replica is in the last known ELR because it is
+  // incomplete or because it shut down uncleanly, so the sentence must hold for both.
+  const running = lastKnownElrOf(partition).filter(id => partition.liveBrokers.includes(id))
+  const runningText =
+    running.length === 0
+      ? ''
+      : ` ${capitalize(formatNodes(running))} may lack the latest records, such as those acknowledged with acks=1.`
   return {
     state: 'waitsForWhole',
-    why: `: it is waiting for ${awaitedText}.${otherReplicasText(partition, complete)}`,
+    why: `: it is waiting for ${awaitedText}.${runningText}${otherReplicasText(partition, complete)}`,
     loss: `the records stored only on ${formatNodes(complete)}${knownLoss(partition)}`,
   }
 }

@@ -137,24 +137,66 @@ function deriveLeader(
   }
   const rule = electionRule(before, leader, record)
   const state = before.leader === noLeader ? 'offline' : 'online'
-  const draft = drafts.getOrCreate('partition.leader', origin, `${rule} ${state}`, () => ({
+  const acksOne = acksOneOutcome(before, leader, image, rule, reason)
+  const key = `${rule} ${state} ${acksOne === 'incomplete'}`
+  const draft = drafts.getOrCreate('partition.leader', origin, key, () => ({
     from: [],
     to: [],
     reason,
     rule,
     partitionStates: [state, 'online'],
+    ...(acksOne && { acksOne }),
   }))
+  // Nodes of 0.7.0 must derive the same event IDs, so the other outcomes share one event, which
+  // records the worst of them.
+  if (acksOne === 'unprotected') draft.facts.acksOne = acksOne
+  else if (acksOne === undefined && draft.facts.acksOne === 'kept') delete draft.facts.acksOne
   if (state === 'online') draft.facts.from = draft.addNodes(draft.facts.from, [before.leader])
   draft.facts.to = draft.addNodes(draft.facts.to, [leader])
   draft.addPartition(topic, before.partition)
   return draft
 }
 
+type LeaderFacts = ReplicatedFacts['partition.leader']
+
+/** A broker of 0.7.0 reports no settings, and skips followers without recording them. */
+const isPreviousRelease = (image: Image, id: NodeId): boolean =>
+  image.brokers.has(id) && image.brokers.get(id)?.settings === undefined
+
+const skipsFollowers = (image: Image, id: NodeId): boolean =>
+  image.brokers
+    .get(id)
+    ?.settings?.some(
+      ({ key, value }) => key === 'acks.one.wait.for.followers' && value === 'false',
+    ) === true
+
+/** All replicas count, because a leader may have inherited records that only it has. */
+const recordsIncompleteReplicas = (image: Image, { replicas }: PartitionImage): boolean =>
+  !replicas.some(id => isPreviousRelease(image, id) || skipsFollowers(image, id))
+
+function acksOneOutcome(
+  before: PartitionImage,
+  leader: NodeId,
+  image: Image,
+  rule: LeaderFacts['rule'],
+  reason: PartitionReason,
+): LeaderFacts['acksOne'] {
+  if (before.incompleteReplicas?.includes(leader) === true) return 'incomplete'
+  if (rule !== 'isr' && rule !== 'elr') return undefined
+  if (recordsIncompleteReplicas(image, before)) return 'kept'
+  // A leader of 0.7.0 names its incomplete followers in a planned change, but not when it fails.
+  const isFailover = reason === 'fenced' || reason === 'restarted'
+  const isUnprotected =
+    before.replicas.some(id => skipsFollowers(image, id)) ||
+    (isFailover && isPreviousRelease(image, before.leader))
+  return isUnprotected ? 'unprotected' : undefined
+}
+
 function electionRule(
   { isr, elr, lastKnownElr, recovering, leader: previous }: PartitionImage,
   leader: NodeId,
   record: PartitionChangeRecord,
-): ReplicatedFacts['partition.leader']['rule'] {
+): LeaderFacts['rule'] {
   const isComplete = lastKnownElr?.includes(leader) !== true
   if (record.recovering === true) return 'outOfSync'
   if (isComplete && (record.isr ?? isr).length > 1) return 'isr'
@@ -190,7 +232,14 @@ function deriveOffline(
     reason: cause.reason,
     rule,
     partitionStates: ['online', 'offline'],
+    acksOne: 'kept',
   }))
+  if (!recordsIncompleteReplicas(image, before)) delete draft.facts.acksOne
+  const { incompleteReplicas = before.incompleteReplicas ?? [] } = record
+  if (incompleteReplicas.length > 0)
+    draft.facts.incomplete = [
+      ...new Set([...(draft.facts.incomplete ?? []), ...incompleteReplicas]),
+    ]
   draft.facts.from = draft.addNodes(draft.facts.from, [before.leader])
   const awaited = completeReplicas.length === 0 ? lastKnownElr : completeReplicas
   draft.facts.waitsFor = draft.addNodes(draft.facts.waitsFor, awaited)

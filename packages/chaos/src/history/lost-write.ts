@@ -9,8 +9,8 @@ import type { History } from './history.ts'
 
 export interface LostWriteOptions {
   /**
-   * Whether to count the loss of records acknowledged with acks=1. Such a loss violates no
-   * guarantee.
+   * Whether to count the loss of records acknowledged with acks=1. Kafka does not guarantee them,
+   * and Trimaran does only with `acks.one.wait.for.followers`.
    */
   readonly countLeaderAcks: boolean
 }

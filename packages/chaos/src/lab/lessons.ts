@@ -149,7 +149,7 @@ const acksOneDataLoss: Lesson = {
   title: 'Data loss with acks=1',
   steps: ({ leader }) => [
     {
-      text: 'With acks=1, the leader responds as soon as it has written a record, without waiting for replication.',
+      text: 'With acks=1 in Kafka, the leader responds as soon as it has written a record, without waiting for replication. The lab sets acks.one.wait.for.followers=false to do the same.',
       button: 'Produce with acks=1',
       run: context => context.setAcks('1'),
     },
@@ -163,7 +163,7 @@ const acksOneDataLoss: Lesson = {
     ),
   ],
   conclusion:
-    'acks=1 guarantees only that the leader has the record, so a failover can lose it. Use acks=all for records that matter.',
+    'In Kafka, acks=1 guarantees only that the leader has the record, so a failover can lose it. Use acks=all for records that matter.',
 }
 
 const uncleanElection: Lesson = {

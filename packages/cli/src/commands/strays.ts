@@ -73,10 +73,9 @@ export async function remove(
     printLine(`Deleted ${formatCount(directories.length, 'directory', 'directories')}.`)
 }
 
-const toStrayJson = ({ path, metadata, isAfterHandover }: StrayDirectory) => ({
+const toStrayJson = ({ path, metadata }: StrayDirectory) => ({
   path,
   ...metadata,
-  ...(isAfterHandover && { isAfterHandover }),
   ...(hasUnknownOrigin(metadata) && { firstOffset: null, endOffset: null }),
   isLoss: containsLostRecords(metadata),
   expires: isExpirable(metadata),
@@ -96,16 +95,14 @@ export function straysTable(directories: readonly StrayDirectory[]): string {
   const nowMs = Date.now()
   return table(
     ['TOPIC', 'PARTITION', 'OFFSETS', 'SIZE', 'QUARANTINED', 'STATE', 'REASON', 'DIRECTORY'],
-    directories.map(({ path, metadata, isAfterHandover }) => [
+    directories.map(({ path, metadata }) => [
       metadata.topic,
       metadata.partition,
       metadata.endOffset === metadata.firstOffset ? '-' : (offsetsText(metadata) ?? '-'),
       formatBytes(metadata.sizeBytes ?? 0),
       formatTimeAgo(metadata.setAsideAtMs ?? -1, nowMs),
       formatStrayState(metadata),
-      isAfterHandover
-        ? 'truncated after a planned leader change, unacknowledged'
-        : strayReasonTexts[metadata.reason],
+      strayReasonTexts[metadata.reason],
       path,
     ]),
   )

@@ -14,13 +14,11 @@ const retentionMs = 7 * 24 * 3_600_000
  * Returns a warning about the skipped `tail` directories, or null if there are none. These hold
  * records that a replica truncated above its own high watermark, so they are not marked as data
  * loss. They can still hold acknowledged records, because a follower's high watermark lags the
- * leader's, and after a crash it comes from an older checkpoint. A planned leader change leaves
- * none.
+ * leader's, and after a crash it comes from an older checkpoint.
  */
 export function skippedTailsWarning(skipped: readonly StrayDirectory[]): string | null {
   const tails = skipped
     .filter(({ metadata }) => metadata.reason === 'tail' && metadata.restoredAtMs === null)
-    .filter(({ isAfterHandover }) => isAfterHandover !== true)
     .map(directory => ({
       directory,
       recordCount: new QuarantinedLog([directory]).summary.recordCount,
@@ -35,6 +33,7 @@ export function skippedTailsWarning(skipped: readonly StrayDirectory[]): string 
         `  ${directory.path}: ${formatCount(recordCount, 'record')}, expires ${formatExpiry(directory)}`,
     ),
     'These records are not known to be committed, but they may have been acknowledged to producers.',
+    'trimaran why reports whether the leader change that truncated them could lose acknowledged records.',
     'A directory can expire after only one day if its node is low on disk space or has many stray directories.',
     'To restore the records, run this command again with --all (add --dry-run to preview).',
   ].join('\n')

@@ -26,7 +26,6 @@ import { renamePathSync } from '@trimaran/runtime/platform/busy-files'
 import { quoteArgument } from '@trimaran/runtime/platform/quote-argument'
 import { requireLocalNodes } from '../find-cluster.ts'
 import type { ClusterCommandOptions } from '../program/options.ts'
-import { markPlannedTails } from './planned-tails.ts'
 
 export interface StrayDirectory {
   readonly path: string
@@ -36,8 +35,6 @@ export interface StrayDirectory {
   readonly segments: readonly string[]
   /** True if the user specified this directory itself rather than its data directory. */
   readonly isExplicitPath: boolean
-  /** Set if a planned leader change truncated the records, which were not acknowledged. */
-  readonly isAfterHandover?: true
 }
 
 /**
@@ -77,7 +74,7 @@ export async function findStrays(
   const directories = [...byPath.values()].filter(
     ({ metadata }) => (topic ?? metadata.topic) === metadata.topic,
   )
-  return { directories: await markPlannedTails(directories), cluster }
+  return { directories, cluster }
 }
 
 /**

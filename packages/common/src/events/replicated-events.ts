@@ -252,6 +252,12 @@ export interface ReplicatedFacts {
      * log won. `outOfSync`: the election was unclean, and a `records.lost` event follows.
      */
     readonly rule: 'isr' | 'elr' | 'compared' | 'outOfSync'
+    /**
+     * What became of the records acknowledged with acks=1. `kept`: the new leaders have them all.
+     * `incomplete`: they were recorded as lacking some. `unprotected`: the previous leader may have
+     * acknowledged without its followers, and without recording that. Absent if it is unknown.
+     */
+    readonly acksOne?: 'kept' | 'incomplete' | 'unprotected'
   }
   /** Partitions have no leader. */
   'partition.offline': PartitionStates & {
@@ -261,6 +267,10 @@ export interface ReplicatedFacts {
     readonly reason: PartitionReason
     /** `copiesInDoubt` means that every replica may have lost its latest records. */
     readonly rule: 'eligibleReplicasDown' | 'allReplicasDown' | 'copiesInDoubt'
+    /** The replicas that may lack records acknowledged with acks=1. */
+    readonly incomplete?: readonly NodeId[]
+    /** Set if every replica that was not recorded as incomplete had all of those records. */
+    readonly acksOne?: 'kept'
   }
   /** Nodes left the ISR of these partitions. `inSync` is the size of the smallest resulting ISR. */
   'isr.shrunk': {

@@ -18,17 +18,25 @@ interface Candidate extends ComparedLog {
   /** The replica is in the last known ELR: it had every committed record before it failed. */
   readonly isInDoubt: boolean
   readonly isLastIsrMember: boolean
+  /** The replica is recorded as lacking records that were acknowledged with acks=1. */
+  readonly isIncomplete: boolean
 }
 
 function reportedCandidates(
-  { replicas, isr, lastKnownElr = [] }: ElectablePartition,
+  { replicas, isr, lastKnownElr = [], incompleteReplicas = [] }: ElectablePartition,
   { isActive, reportedLog, remoteLog }: ElectionRules,
 ): Candidate[] {
   return replicas.flatMap(id => {
     const reported = isActive(id) ? reportedLog(id) : null
     if (reported === null) return []
     const log = remoteLog === undefined ? reported : withRemoteRecords(reported, remoteLog)
-    return { id, isInDoubt: lastKnownElr.includes(id), isLastIsrMember: isr.includes(id), ...log }
+    return {
+      id,
+      isInDoubt: lastKnownElr.includes(id),
+      isLastIsrMember: isr.includes(id),
+      isIncomplete: incompleteReplicas.includes(id),
+      ...log,
+    }
   })
 }
 
@@ -93,7 +101,7 @@ const isNothingCommitted = (all: readonly Candidate[]): boolean =>
  * Returns the replicas that are down and may have committed records that are missing from `best`.
  */
 function replicasToWaitFor(
-  { lastKnownElr = [], incompleteReplicas = [] }: ElectablePartition,
+  { lastKnownElr = [] }: ElectablePartition,
   all: readonly Candidate[],
   down: readonly BrokerId[],
   best: Candidate | undefined,
@@ -106,8 +114,7 @@ function replicasToWaitFor(
   const showsLoss = (log: Candidate): boolean =>
     log.isCorrupt || (log.isInDoubt && log.previousEndOffset > restoredEnd)
   // An incomplete replica has the committed records, but one that is down may have acks=1 records.
-  const hasAll = (log: Candidate): boolean =>
-    appearsComplete(log) && !incompleteReplicas.includes(log.id)
+  const hasAll = (log: Candidate): boolean => appearsComplete(log) && !log.isIncomplete
   if (all.some(hasAll) && !all.some(showsLoss)) return null
   return { reason: 'recordsMayBeMissing', nodes: down }
 }
@@ -128,7 +135,9 @@ function rankIntactLogs(all: readonly Candidate[]): Candidate[] {
       b.latestEpoch - a.latestEpoch ||
       b.logEndOffset - a.logEndOffset ||
       Number(isSuperseded(a)) - Number(isSuperseded(b)) ||
-      a.logStartOffset - b.logStartOffset,
+      a.logStartOffset - b.logStartOffset ||
+      // The election of an incomplete replica is reported as a loss, so it must not win a tie.
+      Number(a.isIncomplete) - Number(b.isIncomplete),
   )
 }
 

@@ -51,16 +51,25 @@ function describeLeaderChange({
   const conjunction = isNarrowed ? 'or' : 'and'
   const isPreferredElection = reason === 'rebalance' || reason === 'preferredElection'
   const pause = cost.pauseMs === undefined ? null : formatDuration(cost.pauseMs)
+  const isIncomplete = facts.acksOne === 'incomplete'
   const summary =
     from.length === 0
       ? `${partitionsWithVerb(about.topics, 'has', 'have')} a leader again: ${formatNodeList(to, conjunction)}`
       : `The leadership of ${formatPartitions(about.topics)} moved from ${formatNodeList(from, conjunction)} to ${formatNodeList(to, conjunction)}`
   return {
     ...electionTexts[rule],
+    ...(isIncomplete &&
+      rule !== 'outOfSync' && {
+        loss: 'Any records acknowledged with acks=1 that the new leader had not replicated. It was recorded as incomplete.',
+      }),
     sentence: summary,
     detail: pause === null || isPreferredElection ? null : `${pause} without a leader`,
     severity:
-      rule === 'outOfSync' || rule === 'compared' ? 'warn' : from.length === 0 ? 'good' : 'plain',
+      isIncomplete || rule === 'outOfSync' || rule === 'compared'
+        ? 'warn'
+        : from.length === 0
+          ? 'good'
+          : 'plain',
     ...(isPreferredElection && {
       rule: 'The preferred leader of a partition is elected if it is in sync.',
     }),
@@ -129,7 +138,7 @@ function describeTruncation({
   about,
   facts,
   cost,
-  isAfterHandover,
+  isUnacknowledged,
 }: EventOfKind<'log.truncated'>): DescriptionDraft {
   const lost = cost.lostRecords ?? 0
   const acknowledged = facts.acknowledgedRecords ?? 0
@@ -152,12 +161,12 @@ function describeTruncation({
   }
   const sentence = `Node ${node} truncated ${pluralize(facts.records, 'record')} from its replica ${where}`
   const rule = `A follower truncates records that its leader, node ${facts.leader}, does not have. The logs diverged at offset ${formatNumber(facts.to)}.`
-  if (isAfterHandover === true && lost + acknowledged === 0) {
+  if (isUnacknowledged === true && lost + acknowledged === 0) {
     return {
       sentence,
-      detail: 'unacknowledged, after a planned leader change',
+      detail: 'unacknowledged',
       rule,
-      loss: 'Nothing acknowledged. A planned leader change waits until the successor has every acknowledged record, unless a node ran 0.6.0 or earlier.',
+      loss: 'Nothing acknowledged. The new leader had every acknowledged record when it was elected.',
     }
   }
   return {
@@ -205,7 +214,7 @@ export const partitionDescribers: Describers<
     severity: 'bad',
     rule: {
       eligibleReplicasDown:
-        'Only a replica with every committed record can be elected, and all such replicas are down.',
+        'Only a replica with every acknowledged record can be elected, and all such replicas are down.',
       allReplicasDown: 'Every replica is down.',
       copiesInDoubt:
         'Every replica may have lost its latest records, so their logs are compared before a leader is elected.',

@@ -29,8 +29,12 @@ const isCommittedLoss = ({ kind, cost }: HistoryEvent): boolean =>
 const isUncleanElection = ({ kind, facts }: HistoryEvent): boolean =>
   kind === 'records.lost' && facts.reason === 'uncleanElection'
 
+/** An unclean election is left out, because it has its own `records.lost` event. */
+const electsIncompleteReplica = ({ kind, facts }: HistoryEvent): boolean =>
+  kind === 'partition.leader' && facts.acksOne === 'incomplete' && facts.rule !== 'outOfSync'
+
 export const isLossEvent = (event: HistoryEvent): boolean =>
-  isCommittedLoss(event) || uncommittedCountOf(event) > 0
+  isCommittedLoss(event) || uncommittedCountOf(event) > 0 || electsIncompleteReplica(event)
 
 /**
  * If the loss was caused by deleted segment files, returns the events in which the other replicas
@@ -137,14 +141,17 @@ export const recordsLost: HealthRule = (cluster, remedies) => {
   const losses = all.filter(isCommittedLoss)
   if (losses.length === 0) {
     const count = all.reduce((sum, each) => sum + uncommittedCountOf(each), 0)
+    // Only a previous leader that has kept running can count the records.
+    const lossText =
+      count > 0 ? `lost up to ${pluralize(count, 'record')}` : 'may have lost records'
     return {
       ...heading,
-      sentence: `${formatPartitions(mergeEvents(all).about.topics)} lost up to ${pluralize(count, 'record')} acknowledged with acks=1.`,
+      sentence: `${formatPartitions(mergeEvents(all).about.topics)} ${lossText} acknowledged with acks=1.`,
       symptoms: all.toReversed(),
       note: 'The leader was replaced before it had replicated them. acks=all prevents this.',
       remedies: [
         {
-          text: 'The previous leader keeps them in a stray directory for up to a week. Preview a restore.',
+          text: 'If the previous leader still has them, it keeps them in a stray directory for up to a week. Preview a restore.',
           command: remedies.restoreStrays('--all', '--dry-run'),
         },
       ],

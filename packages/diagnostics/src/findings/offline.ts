@@ -62,6 +62,18 @@ function awaitedNodes(cluster: ClusterState, events: readonly HistoryEvent[]): N
   return sortedUnique(awaited).filter(id => downNodes.includes(id))
 }
 
+/** Explains why replicas that are running, and were in sync, are not elected. */
+function incompleteReplicasText(
+  { downNodes }: ClusterState,
+  events: readonly HistoryEvent[],
+): string | null {
+  const running = events
+    .flatMap(({ kind, facts }) => (kind === 'partition.offline' ? (facts.incomplete ?? []) : []))
+    .filter(id => !downNodes.includes(id))
+  if (running.length === 0) return null
+  return `The running replicas on ${formatNodeList(sortedUnique(running))} may lack records that were acknowledged with acks=1.`
+}
+
 function recoveryOptionsText({ snapshot, offline: topics }: ClusterState): string {
   const migrating = new Set(snapshot?.topics.filter(isMigrating).map(({ name }) => name))
   return topics.every(({ name }) => migrating.has(name))
@@ -110,7 +122,7 @@ export const offline: HealthRule = (cluster, remedies) => {
           (logDirs.length > 0
             ? null
             : 'No running replica is known to have every committed record.'))),
-    note: awaited.length > 0 ? blocker : null,
+    note: awaited.length > 0 ? (blocker ?? incompleteReplicasText(cluster, events)) : null,
     remedies: [
       ...awaited.flatMap(node => remedies.forDownNode(node)),
       ...logDirs.flatMap(dir => remedies.forOfflineLogDir(dir)),

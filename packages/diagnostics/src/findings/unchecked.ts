@@ -10,7 +10,10 @@ import { mergeEvents } from '../incidents.ts'
 import type { EventHistory, HistoryEvent } from '../history/event-history.ts'
 import type { ClusterState } from '../cluster-state.ts'
 import { formatNodeList, formatPartitions } from '../format.ts'
-import { isHandoverEvidence, keptRecordsSinceHandover } from './clean-handover.ts'
+import {
+  isUnacknowledgedTail,
+  mayDropAcknowledgedRecords,
+} from '../history/acknowledged-records.ts'
 import { isAboutDeletedTopics, isLossEvent } from './data-loss.ts'
 import { isTruncationRestored } from './restored-records.ts'
 import { hadSyncedWrites } from './synced-writes.ts'
@@ -99,7 +102,7 @@ export const dataLossEventFilter = (nowMs: number) => ({
     event.kind === 'topic.deleted' ||
     isRecoveryElection(event) ||
     isTruncationEvidence(event) ||
-    isHandoverEvidence(event) ||
+    mayDropAcknowledgedRecords(event) ||
     isShutdownEvidence(event),
 })
 
@@ -236,23 +239,33 @@ const nearestElection = (
  * Lists recent truncations that may have removed acknowledged records. A leader that returns from
  * an outage with a shorter log than its followers has lost writes. If the followers restarted too,
  * their high watermarks are stale, so they cannot tell whether those writes had been acknowledged.
+ * Neither can a restarted leader that did not wait for its followers.
  */
 function unverifiedTruncations(cluster: ClusterState): string[] {
   const { history, nowMs } = cluster
   const outages = history.events.filter(each => each.kind === 'partition.offline')
   const failovers = history.events.filter(isFailover)
   const elections = history.events.filter(each => each.kind === 'partition.leader')
-  const handoverEvidence = history.events.filter(isHandoverEvidence)
+  const unsafeChanges = history.events.filter(
+    each => mayDropAcknowledgedRecords(each) && nowMs - each.time < dataLossReportWindowMs,
+  )
   const truncations = history.events.filter(each => {
     if (each.kind !== 'log.truncated' || nowMs - each.time >= dataLossReportWindowMs) return false
     const { leader, records } = each.facts
     // A known loss is reported by the rule `recordsLost`.
-    if (records === 0 || (each.cost.lostRecords ?? 0) > 0) return false
-    if (isAboutDeletedTopics(each, cluster)) return false
+    if (records === 0 || isLossEvent(each)) return false
+    if (isAboutDeletedTopics(each, cluster) || isTruncationRestored(each, cluster)) return false
     const election = history.find(each.cause) ?? nearestElection(elections, each, leader)
-    if (election?.kind !== 'partition.leader' || election.facts.from.length > 0) return false
-    if (keptRecordsSinceHandover(leader, each, election, handoverEvidence)) return false
-    if (isTruncationRestored(each, cluster) || wasSynced(election, history)) return false
+    if (election?.kind !== 'partition.leader') return false
+    if (election.facts.acksOne === 'unprotected' && each.facts.reason === 'diverged') return true
+    if (election.facts.from.length > 0 || wasSynced(election, history)) return false
+    if (
+      isUnacknowledgedTail(each, election, [
+        ...unsafeChanges,
+        ...outagesEndedBy(election, history).filter(mayDropAcknowledgedRecords),
+      ])
+    )
+      return false
     return outages.some(
       outage =>
         sharesPartition(outage.about, each.about) &&
@@ -261,6 +274,6 @@ function unverifiedTruncations(cluster: ClusterState): string[] {
   })
   if (truncations.length === 0) return []
   return [
-    `whether the records truncated from ${formatPartitions(mergeEvents(truncations).about.topics)} had been acknowledged (the leader returned without them; see trimaran strays restore --all --dry-run)`,
+    `whether the records truncated from ${formatPartitions(mergeEvents(truncations).about.topics)} had been acknowledged (the leader does not have them; see trimaran strays restore --all --dry-run)`,
   ]
 }

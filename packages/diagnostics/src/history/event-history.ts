@@ -19,7 +19,7 @@ import { CauseInference } from './causes.ts'
 import { Conditions } from './conditions.ts'
 import { diskOf } from '../disk-names.ts'
 import { causesFirst, mergeJournals } from './merge.ts'
-import { PlannedTruncations } from './planned-truncations.ts'
+import { isUnacknowledgedTail, mayDropAcknowledgedRecords } from './acknowledged-records.ts'
 
 export type { HistoryEvent } from './node-outages.ts'
 
@@ -79,9 +79,14 @@ export class EventHistory {
     const ids = new Set(events.map(({ id }) => id))
     yield* this.conditions.apply(events)
     const causes = new CauseInference(events, this.conditions.all)
-    const planned = new PlannedTruncations(events)
+    const unsafeChanges = events.filter(mayDropAcknowledgedRecords)
     const linked = yield* mapInSteps(events, (event): HistoryEvent => {
-      if (planned.includes(event)) return { ...event, isAfterHandover: true }
+      if (
+        event.kind === 'log.truncated' &&
+        ids.has(event.cause ?? '') &&
+        isUnacknowledgedTail(event, byId.get(event.cause ?? ''), unsafeChanges)
+      )
+        return { ...event, isUnacknowledged: true }
       // A completed rebalance inherits the cause of the event that started it.
       const first = replacedBy.get(event.cause ?? '') === event.id && byId.get(event.cause ?? '')
       const { cause: recordedCause, certainty } = first || event

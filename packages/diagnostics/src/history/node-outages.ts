@@ -53,8 +53,8 @@ export interface NodeOutage extends Omit<EventOf<'node.paused'>, 'kind' | 'facts
 }
 
 export type HistoryEvent = (ClusterEvent | NodeOutage) & {
-  /** Set on a `log.truncated` event that only planned leader changes can have caused. */
-  readonly isAfterHandover?: true
+  /** Set on a `log.truncated` event whose leader changes kept every acknowledged record. */
+  readonly isUnacknowledged?: true
   /** Set on a `broker.unfenced` event: the time since the observed start of its outage. */
   readonly downtimeMs?: number
   /** Set if a filter removed partitions from the event. Its facts still cover all of them. */

@@ -47,6 +47,19 @@ export const sharedSettingsOf = (properties: Properties): SharedSettings =>
     return value === '' ? [] : [{ key, value }]
   })
 
+const acksOneWaitKey = 'acks.one.wait.for.followers'
+
+/**
+ * Returns what a broker reports when it registers. An opt-out of the acks=1 wait applies only to
+ * that broker, but the journal needs it to say whether an election kept every acknowledged record.
+ */
+export const brokerSettingsOf = (properties: Properties): SharedSettings => [
+  ...sharedSettingsOf(properties),
+  ...(properties.get(acksOneWaitKey)?.trim().toLowerCase() === 'false'
+    ? [{ key: acksOneWaitKey, value: 'false' }]
+    : []),
+]
+
 /** Formats settings as the value of `controllerSettingsKey`. No value contains a separator. */
 export const formatSharedSettings = (settings: SharedSettings): string =>
   settings.map(({ key, value }) => `${key}=${value}`).join()
