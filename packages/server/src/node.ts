@@ -25,7 +25,7 @@ import { Controller } from '@trimaran/controller'
 import type { BrokerLogs } from '@trimaran/log'
 import { type Delta, type Image, MetadataLoader, Settings } from '@trimaran/metadata'
 import { CloseConnection, type ConnectionContext } from '@trimaran/protocol/connection'
-import { RaftDriver, type RaftListener } from '@trimaran/raft'
+import { RaftDriver, type RaftListener, type PeerMonitor } from '@trimaran/raft'
 import { memoryBudgets, replicationBudgets } from '@trimaran/runtime/memory-budgets'
 import { Journal } from './journal/journal.ts'
 import { NodeEvents } from './journal/node-events.ts'
@@ -48,9 +48,8 @@ import { QuorumProblemReporter } from './node/quorum/quorum-problem-reporter.ts'
 import { buildRaftConfig } from './node/quorum/raft-config.ts'
 import { ReplicatedEvents } from './node/quorum/replicated-events.ts'
 import { PeerHealth } from './node/peer-health.ts'
-import { PeerMonitor } from './node/peer-monitor.ts'
+import { createPeerMonitor, createReachability, localQuorumView } from './node/failure-detection.ts'
 import { type PeerServices, servePeerRequest } from './node/peer-requests.ts'
-import { createReachability } from './node/reachability.ts'
 import { SnapshotLoader } from './node/quorum/snapshot-loader.ts'
 import { RequestGate } from './node/request-gate.ts'
 import { TransferWaiter } from './node/quorum/transfer-waiter.ts'
@@ -143,7 +142,7 @@ export class ClusterNode {
     this.#activation = new ControllerActivation(config.nodeId, this.raft, this.controller)
     registerNodeGauges(this.metrics, this.raft, this.controller, () => this.image)
     this.#rpc = this.#createRpc(settings)
-    this.#peerMonitor = new PeerMonitor(options, this.#ports, this, this.#rpc)
+    this.#peerMonitor = createPeerMonitor(options, this.#ports, this, this.#rpc)
     this.#channel = this.#createChannel()
     const memory = { ...memoryBudgets(settings), ...options.budgets }
     const budgets = replicationBudgets(settings, memory)
@@ -551,7 +550,7 @@ export class ClusterNode {
 
   #onPeerDisconnected(nodeId: NodeId, isRefused = false, wasSilent = false): void {
     this.#events.onPeerDown(nodeId, isRefused)
-    this.#peerMonitor.onPeerDisconnected(nodeId, { isRefused, wasSilent })
+    this.#peerMonitor.onPeerDisconnected(nodeId, isRefused, wasSilent)
     this.#transfer.onPeerDisconnected(nodeId)
   }
 
@@ -571,7 +570,7 @@ export class ClusterNode {
       options: this.#options,
       broker: this.broker,
       activation: this.#activation,
-      peerMonitor: this.#peerMonitor,
+      localView: () => localQuorumView(this.raft, this.#options.config.nodeId, this.#ports.clock),
       failStop: this.#failStop,
     }
   }

@@ -10,19 +10,18 @@ import {
 import { serveRelayed } from '@trimaran/transport/rpc/client-request'
 import type { ControllerActivation } from './quorum/controller-activation.ts'
 import type { ClusterNodeOptions } from './node-options.ts'
-import type { PeerMonitor } from './peer-monitor.ts'
 
 export interface PeerServices {
   readonly options: ClusterNodeOptions
   readonly broker: Broker | null
   readonly activation: ControllerActivation
-  readonly peerMonitor: PeerMonitor
+  readonly localView: () => PeerRequests['describeQuorum']['response']
   readonly failStop: { fail(error: unknown): void }
 }
 
 /** Routes an inter-node request to the component that serves it. */
 export async function servePeerRequest<K extends PeerRequestKind>(
-  { options, broker, activation, peerMonitor, failStop }: PeerServices,
+  { options, broker, activation, localView, failStop }: PeerServices,
   from: NodeId,
   call: K,
   request: PeerRequests[K]['request'],
@@ -31,8 +30,7 @@ export async function servePeerRequest<K extends PeerRequestKind>(
     checkSender(from, request)
     const kind: PeerRequestKind = call
     if (kind === 'clientRequest') return await serveRelayed(from, request as never, options)
-    if (kind === 'describeQuorum' && 'isLocal' in request && request.isLocal)
-      return peerMonitor.lease.localView()
+    if (kind === 'describeQuorum' && 'isLocal' in request && request.isLocal) return localView()
     if (!isBrokerCall(kind)) {
       const controller = await activation.whenActive()
       return await controller.request(kind, request as never)

@@ -9,17 +9,19 @@ import {
   type Steps,
 } from '@trimaran/common'
 import { formatCount } from '@trimaran/common/tool'
-import type { Broker } from '@trimaran/broker'
+import {
+  type Broker,
+  filterReplicas,
+  LeadershipReclaimer,
+  type Replica,
+  replicasWhere,
+} from '@trimaran/broker'
 import { isBrokerActive, isInOfflineLogDir, type PartitionImage } from '@trimaran/metadata'
 import type { ClusterNode } from '../node.ts'
-import { LeadershipReclaimer } from '../restarted-node.lazy.ts'
 import {
   mustRejoinIsr,
   unmetQuorumCondition,
-  type Replica,
   unmetIsrCondition,
-  replicasWhere,
-  filterReplicas,
   type Wait,
   unmetConditionText,
 } from './unmet-conditions.ts'

@@ -1,14 +1,8 @@
 /** The readiness conditions of a started node, as `/readyz` reports them. */
-import {
-  type BrokerId,
-  noLeader,
-  type NodeId,
-  type TopicId,
-  filterInSteps,
-  type Steps,
-} from '@trimaran/common'
+import { type Replica, toPartitionName } from '@trimaran/broker'
+import { type BrokerId, noLeader, type NodeId } from '@trimaran/common'
 import { formatCount, formatNumber } from '@trimaran/common/tool'
-import { type Image, isBrokerActive, type PartitionImage, partitionOf } from '@trimaran/metadata'
+import { type Image, isBrokerActive, type PartitionImage } from '@trimaran/metadata'
 import type { RaftStatus } from '@trimaran/raft'
 
 /** An unmet condition that keeps a node from being ready. */
@@ -22,21 +16,12 @@ export interface Wait {
   readonly names?: readonly string[]
 }
 
-export interface Replica {
-  readonly topicId: TopicId
-  readonly topic: string
-  readonly partition: number
-}
-
 const namesMax = 5
 
 export function unmetConditionText({ what, names = [] }: Wait, maySeeNames = true): string {
   if (!maySeeNames || names.length === 0) return what
   return `${what}: ${names.slice(0, namesMax).join(', ')}${names.length > namesMax ? ', …' : ''}`
 }
-
-export const toPartitionName = ({ topic, partition }: Omit<Replica, 'topicId'>): string =>
-  `${topic}-${partition}`
 
 export function unmetQuorumCondition(
   status: RaftStatus,
@@ -56,25 +41,6 @@ export function unmetQuorumCondition(
 }
 
 /**
- * Returns the broker's replicas whose partitions satisfy the condition. It scans all partitions.
- */
-export function* replicasWhere(
-  image: Image,
-  brokerId: BrokerId,
-  predicate: (partition: PartitionImage, topicId: TopicId) => boolean,
-): Steps<Replica[]> {
-  const found: Replica[] = []
-  for (const { id: topicId, name: topic, partitions } of image.topicsById.values()) {
-    for (const each of partitions) {
-      if (each.replicas.includes(brokerId) && predicate(each, topicId))
-        found.push({ topicId, topic, partition: each.partition })
-      yield
-    }
-  }
-  return found
-}
-
-/**
  * Returns true if the broker must join this ISR before another node may stop. Replicas that a
  * reassignment is still adding are ignored: the partition does not depend on them, and a throttled
  * copy can take days. A leaderless partition may be waiting for a node that is down or for an
@@ -91,16 +57,6 @@ export function mustRejoinIsr(
   if (leader !== noLeader) return !isr.includes(brokerId)
   return expectsElections && replicas.every(id => isBrokerActive(brokers.get(id)))
 }
-
-export const filterReplicas = (
-  image: Image,
-  replicas: readonly Replica[],
-  predicate: (partition: PartitionImage, topicId: TopicId) => boolean,
-): Steps<Replica[]> =>
-  filterInSteps(replicas, ({ topicId, partition }) => {
-    const current = partitionOf(image, topicId, partition)
-    return current !== undefined && predicate(current, topicId)
-  })
 
 export function unmetIsrCondition(
   outOfSync: readonly Replica[],

@@ -7,7 +7,7 @@ export const leaseMutations = {
     row: null,
     rule: 'a lease counts from the arrival of its confirmation',
     edits: [
-      at('server/src/node/quorum-lease.ts')(
+      at('raft/src/quorum-lease.ts')(
         'this.#confirmedMs = round.sentMs',
         'this.#confirmedMs = this.#options.clock.monotonicMs()',
       ),

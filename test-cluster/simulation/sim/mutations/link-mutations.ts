@@ -1,7 +1,7 @@
 import { at, type Mutation, testIn } from './mutation.ts'
 
 const timing = at('transport/src/link-state/link-timing.ts')
-const monitor = at('server/src/node/peer-monitor.ts')
+const monitor = at('raft/src/peer-monitor.ts')
 
 export const linkMutations = {
   redialIgnoresRoundTrip: {
@@ -13,7 +13,7 @@ export const linkMutations = {
   keepaliveFences: {
     row: null,
     rule: 'a keepalive timeout fences a broker within its configured session',
-    edits: [monitor('suggestsCrash && fencesDisconnected(this.#settings, isRefused)', 'true')],
+    edits: [monitor('suggestsCrash && fencesDisconnected(isRefused)', 'true')],
     focus: 'links',
   },
   suspectsDuringRetransmission: {
@@ -29,7 +29,7 @@ export const linkMutations = {
     row: null,
     rule: 'a leader whose connections are refused serves acks=1 without a lease at once',
     edits: [
-      at('server/src/node/quorum-lease.ts')(
+      at('raft/src/quorum-lease.ts')(
         'const sinceMs = clock.monotonicMs() - timeoutMs',
         'const sinceMs = clock.monotonicMs()',
       ),

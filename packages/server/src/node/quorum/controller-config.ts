@@ -5,7 +5,7 @@ import { isRecoveredHistory, type RaftDriver } from '@trimaran/raft'
 import type { AddressBook } from '../address-book.ts'
 import type { NodeConfig } from '../node-options.ts'
 import { describeQuorum } from '../status/node-status.ts'
-import { fencesUnresponsive } from '../peer-monitor.ts'
+import { fencesUnresponsive } from '../failure-detection.ts'
 
 export function buildControllerConfig(
   config: NodeConfig,

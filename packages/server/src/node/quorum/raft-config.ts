@@ -3,7 +3,7 @@ import { newestFormatVersion, type Settings } from '@trimaran/metadata'
 import type { QuorumCheckpoint, RaftConfig } from '@trimaran/raft'
 import { newHistoryId } from '@trimaran/storage/new-history-id'
 import type { NodeConfig } from '../node-options.ts'
-import { replacesUnresponsiveLeader } from '../peer-monitor.ts'
+import { replacesUnresponsiveLeader } from '../failure-detection.ts'
 
 /** A running cluster dials each of its members at least once a second. */
 const restoreDelayMs = 1_500

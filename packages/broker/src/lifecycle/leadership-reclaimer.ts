@@ -8,14 +8,23 @@ import {
   type Steps,
   type TopicId,
 } from '@trimaran/common'
-import type { PartitionImage } from '@trimaran/metadata'
+import type { Image, PartitionImage } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
-import type { ClusterNode } from '../node.ts'
-import { filterReplicas, type Replica, replicasWhere, toPartitionName } from './unmet-conditions.ts'
+import type { ControllerChannel } from '@trimaran/replication'
+import {
+  filterReplicas,
+  type Replica,
+  replicasWhere,
+  toPartitionName,
+} from '../metadata/replica-scans.ts'
 
 interface Options {
   readonly nodeId: NodeId
-  readonly node: ClusterNode
+  readonly node: {
+    readonly image: Image
+    readonly controllerChannel: ControllerChannel
+    isOnFullDisk(topicId: TopicId, partition: number): boolean
+  }
   readonly clock: Clock
   readonly logEvent: LogEvent
 }

@@ -1,10 +1,13 @@
-import type { ControllerRequests, LeaderLease } from '@trimaran/broker'
 import { type Clock, ClusterError, type LogEvent, type NodeId, type Offset } from '@trimaran/common'
-import type { Image } from '@trimaran/metadata'
-import { type RaftDriver, suspicionTimeoutMinMs } from '@trimaran/raft'
-import { describeQuorum } from './status/node-status.ts'
+import type { RaftDriver } from './driver.ts'
+import { suspicionTimeoutMinMs } from './failure-detector.ts'
 
-export type QuorumView = ControllerRequests['describeQuorum']['response']
+/** What a voter reports of the quorum. One that has lost its leader reports −1. */
+interface QuorumView {
+  readonly leaderId: NodeId
+  readonly leaderEpoch: number
+  readonly voters: readonly { readonly nodeId: NodeId; readonly logEndOffset: Offset }[]
+}
 type Voters = readonly { readonly nodeId: NodeId }[]
 
 const retryIntervalMs = 250
@@ -23,12 +26,13 @@ export interface QuorumLeaseOptions {
   readonly nodeId: NodeId
   readonly clock: Clock
   readonly logEvent: LogEvent
-  readonly node: { readonly raft: RaftDriver; readonly image: Image }
+  readonly node: { readonly raft: RaftDriver; readonly image: { readonly endOffset: Offset } }
   /** The longest session timeout that any of these voters would apply as the controller. */
   readonly sessionTimeoutMs: (voters: Voters) => number
   /** The quorum counts as lost after a session timeout without a controller, plus this long. */
   readonly reconnectMs: (voters: Voters) => number
   readonly isFastFencingEnabled: (voters: Voters) => boolean
+  readonly localView: () => QuorumView
   readonly requestView: (voter: NodeId) => Promise<QuorumView>
 }
 
@@ -45,7 +49,7 @@ interface Round {
  * controller's entire log. The lease starts when the requests of a round were sent, because
  * responses can wait in a socket during a process pause. Rounds run only on demand.
  */
-export class QuorumLease implements LeaderLease {
+export class QuorumLease {
   readonly #options: QuorumLeaseOptions
   readonly #listeners = new Set<() => void>()
   readonly #pendingByVoter = new Map<NodeId, number>()
@@ -110,15 +114,6 @@ export class QuorumLease implements LeaderLease {
     this.#disconnectedAtMs.delete(nodeId)
   }
 
-  /** This node's response in a round. A voter that has lost its leader reports none. */
-  localView(): QuorumView {
-    const { node, nodeId, clock } = this.#options
-    const { status } = node.raft
-    const leaderId = status.role === 'leader' || status.role === 'follower' ? status.leaderId : null
-    const replicas = status.replicas.filter(replica => replica.nodeId === nodeId)
-    return describeQuorum({ ...status, leaderId, replicas, voters: [] }, clock, () => null)
-  }
-
   /** Reads the Raft state directly, because `raft.status` is too expensive for each request. */
   get #voters(): Voters {
     return this.#options.node.raft.core.state.voters.current
@@ -151,12 +146,11 @@ export class QuorumLease implements LeaderLease {
   }
 
   #startRound(): void {
-    const { clock, nodeId } = this.#options
-    const localView = this.localView()
+    const { clock, nodeId, localView } = this.#options
     const round: Round = {
       sentMs: clock.monotonicMs(),
       voters: this.#voters.map(voter => voter.nodeId),
-      views: new Map([[nodeId, localView]]),
+      views: new Map([[nodeId, localView()]]),
     }
     this.#rounds = [...this.#rounds.slice(-roundsMax), round]
     this.#cancelRetry = clock.wakeAt(round.sentMs + retryIntervalMs, () => this.#retry())
