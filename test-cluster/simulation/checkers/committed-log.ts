@@ -90,8 +90,17 @@ export class CommittedLog {
    */
   store(header: BatchHeader, bytes: Uint8Array): StoredBatch {
     const skippedFrom = isClosing(header) ? this.skipped.get(header.lastOffset + 1) : undefined
-    if (this.isCompacted && isClosing(header) && skippedFrom === undefined)
-      return this.#endingWith(header)
+    if (this.isCompacted && isClosing(header)) {
+      // A crash can undo a skip, and a batch of a later epoch can then end at the same offset.
+      const closed = this.#endingWith(header)
+      if (closed !== undefined) return closed
+      if (skippedFrom === undefined) {
+        violated(
+          'C1',
+          `${this.name} has an empty batch at ${header.lastOffset} in epoch ${header.partitionLeaderEpoch}, but no committed batch ended there`,
+        )
+      }
+    }
     const { partitionLeaderEpoch, crc, lastOffset } = header
     const baseOffset = skippedFrom ?? header.baseOffset
     const key = baseOffset * epochsMax + partitionLeaderEpoch
@@ -128,13 +137,10 @@ export class CommittedLog {
     return batch
   }
 
-  #endingWith({ lastOffset, partitionLeaderEpoch }: BatchHeader): StoredBatch {
+  #endingWith({ lastOffset, partitionLeaderEpoch }: BatchHeader): StoredBatch | undefined {
     const batch = this.batches[this.indexOf(lastOffset)]
-    if (batch?.lastOffset === lastOffset && batch.leaderEpoch === partitionLeaderEpoch) return batch
-    return violated(
-      'C1',
-      `${this.name} has an empty batch at ${lastOffset} in epoch ${partitionLeaderEpoch}, but no committed batch ended there`,
-    )
+    const isMatch = batch?.lastOffset === lastOffset && batch.leaderEpoch === partitionLeaderEpoch
+    return isMatch ? batch : undefined
   }
 
   commit(batch: StoredBatch): void {
