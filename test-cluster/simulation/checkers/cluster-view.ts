@@ -30,7 +30,12 @@ export interface ReplicaView {
     readonly hasEnoughReplicas: boolean
     readonly followerProgress: readonly { brokerId: BrokerId; logEndOffset: Offset }[]
     readonly isrState:
-      | { readonly kind: 'committed' | 'pendingIncomplete'; readonly isr: ReadonlySet<BrokerId> }
+      | { readonly kind: 'committed'; readonly isr: ReadonlySet<BrokerId> }
+      | {
+          readonly kind: 'pendingIncomplete'
+          readonly isr: ReadonlySet<BrokerId>
+          readonly incomplete: readonly BrokerId[]
+        }
       | {
           readonly kind: 'pendingShrink'
           readonly isr: ReadonlySet<BrokerId>

@@ -276,6 +276,8 @@ export class Mirror {
   highWatermark: Offset = 0
   /** The replica's leader state at the last check, or null if it was not the leader. */
   leading: ReplicaView['leading'] = null
+  /** The leader's ISR state at the last check. Each proposal replaces that object. */
+  isrState: unknown
   /** The log has been compared with the committed log up to this offset. */
   verified: Offset = 0
   /**

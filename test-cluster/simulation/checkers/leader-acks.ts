@@ -1,6 +1,7 @@
 import type { NodeId } from '@trimaran/common'
 import type { PartitionImage } from '@trimaran/metadata'
 import type { CommittedLog, Mirror } from './committed-log.ts'
+import { completeReplicas } from './metadata.ts'
 import type { StoredBatch } from './stored-batch.ts'
 import { violated } from './violation.ts'
 
@@ -51,6 +52,7 @@ export class LeaderAcks {
     const batches = this.#uncommitted.get(log)
     if (batches === undefined) return
     const complete = electable.filter(({ nodeId }) => !known.incompleteReplicas?.includes(nodeId))
+    const trusted = [...completeReplicas(known), ...proposedAsComplete(log, known)]
     const remaining: StoredBatch[] = []
     let verified: StoredBatch | undefined
     for (const batch of batches.toReversed()) {
@@ -58,7 +60,8 @@ export class LeaderAcks {
       // A log that has a batch also has the earlier ones of the same epoch.
       const isImplied =
         batch.leaderEpoch === verified?.leaderEpoch && batch.baseOffset < verified.baseOffset
-      const problem = isImplied && !isDecided ? null : describeLoss(log, batch, complete)
+      const problem =
+        isImplied && !isDecided ? null : this.#describeLoss(log, batch, complete, trusted)
       if (problem !== null) this.#requireAllCopiesStruck(log, batch, known, problem)
       else if (!isDecided) {
         remaining.push(batch)
@@ -67,6 +70,24 @@ export class LeaderAcks {
     }
     if (remaining.length > 0) this.#uncommitted.set(log, remaining.reverse())
     else this.#uncommitted.delete(log)
+  }
+
+  /** A `trusted` replica may be down or have lost records since, so it need only have stored it. */
+  #describeLoss(
+    log: CommittedLog,
+    batch: StoredBatch,
+    complete: readonly Mirror[],
+    trusted: readonly NodeId[],
+  ): string | null {
+    const { baseOffset } = batch
+    if (baseOffset < log.end)
+      return log.committedAt(baseOffset) === batch ? null : 'another batch is committed there'
+    const lacking = complete.find(mirror => mirror.at(baseOffset) !== batch)
+    if (lacking) return `node ${lacking.nodeId} is recorded as complete and does not have it`
+    const id = trusted.find(each => this.#copies.get(batch)?.has(each) !== true)
+    return id === undefined
+      ? null
+      : `node ${id} is recorded or proposed as complete and never had it`
   }
 
   #requireAllCopiesStruck(
@@ -92,14 +113,14 @@ export class LeaderAcks {
   }
 }
 
-function describeLoss(
-  log: CommittedLog,
-  batch: StoredBatch,
-  complete: readonly Mirror[],
-): string | null {
-  const { baseOffset } = batch
-  if (baseOffset < log.end)
-    return log.committedAt(baseOffset) === batch ? null : 'another batch is committed there'
-  const lacking = complete.find(mirror => mirror.at(baseOffset) !== batch)
-  return lacking ? `node ${lacking.nodeId} is recorded as complete and does not have it` : null
+/** A leader's proposal may commit at any time, so it must be true from the moment it is made. */
+function proposedAsComplete({ mirrors }: CommittedLog, known: PartitionImage): NodeId[] {
+  const leading = mirrors.get(known.leader)?.leading
+  if (leading?.partitionEpoch !== known.partitionEpoch) return []
+  const { isrState } = leading
+  if (isrState.kind === 'pendingIncomplete')
+    return completeReplicas({ ...known, incompleteReplicas: isrState.incomplete })
+  return isrState.kind === 'pendingExpand'
+    ? completeReplicas({ ...known, isr: [isrState.adding] })
+    : []
 }

@@ -109,6 +109,8 @@ export class ReplicatedLogs {
       if (mirror.incarnation !== incarnation || isRefetching) this.#restarted(mirror, node, replica)
       this.#update(mirror, node, replica)
       mirror.leading = replica.leading
+      if (mirror.isrState !== replica.leading?.isrState) this.changed.add(mirror.log)
+      mirror.isrState = replica.leading?.isrState
       mirror.logDirectory = replica.log.logDirectory
     }
   }
