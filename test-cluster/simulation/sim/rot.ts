@@ -33,8 +33,8 @@ const replicasMin = 3
 /**
  * Injects bit rot into a node's files.
  *
- * A replica's records may be corrupted repeatedly, but only while an in-sync replica exists that
- * has never been corrupt. Derived files may be corrupted on any node.
+ * A replica's records may be corrupted repeatedly, but only while a complete in-sync replica exists
+ * that has never been corrupt. Derived files may be corrupted on any node.
  */
 export class Rot {
   readonly #options: RotOptions
@@ -131,7 +131,11 @@ export class Rot {
   /** True if another node runs that is known to have all records of the partition. */
   #mayRot(victim: SimNode, topicId: TopicId, image: PartitionImage): boolean {
     return image.isr.some(
-      id => id !== victim.id && this.#isSound(id) && this.isGood(topicId, image.partition, id),
+      id =>
+        id !== victim.id &&
+        image.incompleteReplicas?.includes(id) !== true &&
+        this.#isSound(id) &&
+        this.isGood(topicId, image.partition, id),
     )
   }
 
