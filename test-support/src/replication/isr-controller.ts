@@ -17,6 +17,8 @@ type AlterPartition = ControllerRequests['alterPartition']
 export class IsrController extends StandInController {
   /** Acts as the controller of an earlier release. */
   ignoresSuccessor = false
+  /** Acts as a controller of 0.7.0, which accepts the list without recording it. */
+  ignoresIncomplete = false
   override readonly overrides = {
     alterPartition: (request: AlterPartition['request']) => this.#alterPartition(request),
   }
@@ -97,11 +99,17 @@ export class IsrController extends StandInController {
         const change = { kind: 'partitionChange' as const, topicId, partition }
         // A broker that has lost its log requests an ISR without itself. A leader that is its only
         // member stays in it.
-        const leads = partitionOf(this.image, topicId, partition)?.leader === request.brokerId
-        if (isr.includes(request.brokerId) || !leads) this.commit([{ ...change, isr }])
+        const before = partitionOf(this.image, topicId, partition)
+        const leads = before?.leader === request.brokerId
+        if (requested.incomplete) {
+          const incompleteReplicas = requested.incomplete.replicas
+          if (!this.ignoresIncomplete) this.commit([{ ...change, incompleteReplicas }])
+        } else if (isr.includes(request.brokerId) || !leads) this.commit([{ ...change, isr }])
         else {
-          const leader = (this.ignoresSuccessor ? null : requested.successor) ?? isr[0] ?? noLeader
-          this.commit([{ ...change, leader, ...(isr.length > 0 && { isr }) }])
+          const complete = isr.find(id => !before?.incompleteReplicas?.includes(id))
+          const leader =
+            (this.ignoresSuccessor ? null : requested.successor) ?? complete ?? noLeader
+          this.commit([{ ...change, leader, ...(leader !== noLeader && { isr }) }])
         }
       }
       const after = this.image.topicsById.get(requested.topicId)?.partitions[requested.partition]

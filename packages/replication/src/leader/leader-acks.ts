@@ -142,14 +142,21 @@ export class LeaderAcks {
 
   #shouldBeRecorded(partition: Partition, leader: LeaderState, replica: ReplicaProgress): boolean {
     const isInSync = leader.isInMaximalIsr(replica.brokerId)
-    if (!replica.isRecordedIncomplete) {
-      if (partition.waiters?.awaitsReplication !== true || !this.appliesTo(partition)) return false
-      if (!isInSync) return replica.isElectable
-      return !this.#isDraining(leader) && this.#isLagging(leader, replica)
-    }
+    // This also keeps an entry, which the next review would otherwise have to propose again.
+    if (this.#delaysProduce(partition, leader, replica)) return true
+    if (!replica.isRecordedIncomplete) return false
     if (!isInSync || !leader.hasAcknowledgedRecords(replica)) return true
     if (this.#isDraining(leader) || !this.#lags.isSlow(partition, replica.brokerId)) return false
     return this.#context.clock.monotonicMs() - replica.laggedMs < slowEpisodeEndMs
+  }
+
+  /** True if a produce waits, and should go on without this follower. */
+  #delaysProduce(partition: Partition, leader: LeaderState, replica: ReplicaProgress): boolean {
+    if (partition.waiters?.awaitsReplication !== true || !this.appliesTo(partition)) return false
+    if (!leader.isInMaximalIsr(replica.brokerId)) return replica.isElectable
+    // If the leader's own disk is late, its followers must stay electable.
+    if (replica.logEndOffset >= partition.durableEndOffset) return false
+    return !this.#isDraining(leader) && this.#isLagging(leader, replica)
   }
 
   #scheduleCheck(): void {
