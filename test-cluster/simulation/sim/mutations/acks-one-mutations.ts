@@ -1,4 +1,4 @@
-import { at, type Mutation } from './mutation.ts'
+import { at, type Mutation, testIn } from './mutation.ts'
 
 const acks = at('replication/src/leader/leader-acks.ts')
 const leaderState = at('replication/src/leader/leader-state.ts')
@@ -35,7 +35,10 @@ export const acksOneMutations = {
         'void replica',
       ),
     ],
-    focus: 'maintenance',
+    isBeyondSeeds: true,
+    test: testIn('replication/test/incomplete-proposals.test.ts')(
+      'a follower is not skipped while its withdrawal may still commit (P29)',
+    ),
   },
   acksOneIgnoresElr: {
     row: null,

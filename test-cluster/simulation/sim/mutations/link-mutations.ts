@@ -27,13 +27,16 @@ export const linkMutations = {
   },
   refusalProvesQuorumLoss: {
     row: null,
-    rule: 'a leader whose connections are refused serves acks=1 without a lease at once',
+    rule: 'a leader whose connections are refused serves reads without a lease at once',
     edits: [
       at('raft/src/quorum-lease.ts')(
         'const sinceMs = clock.monotonicMs() - timeoutMs',
         'const sinceMs = clock.monotonicMs()',
       ),
     ],
-    focus: 'links',
+    isBeyondSeeds: true,
+    test: testIn('raft/test/quorum-lease.test.ts')(
+      'refused connections waive the lease only after a session timeout',
+    ),
   },
 } as const satisfies Record<string, Mutation>
