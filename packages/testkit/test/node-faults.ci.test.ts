@@ -19,7 +19,7 @@ test('a crash is detected after detectAfterMs, or when the node restarts', async
   expect(await cluster.produce('orders', { value: 'a' })).toHaveLength(1)
 })
 
-test('moveLeader deposes a paused leader, which cannot confirm a handover', async () => {
+test('moveLeader deposes a paused leader', async () => {
   await using cluster = await startCluster()
   await cluster.createTopic({ name: 'orders' })
   const leader = cluster.nodeIds.find(id => id !== cluster.controller())

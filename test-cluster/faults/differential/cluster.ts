@@ -65,6 +65,7 @@ export class Node {
       FAULT_UNREADABLE: join(directory, 'unreadable'),
       FAULT_HUNG: join(directory, 'hung'),
       FAULT_UNWRITABLE: join(directory, 'unwritable'),
+      FAULT_SLOW: join(directory, 'slow'),
       FAULT_TRIGGERED: join(directory, 'triggered'),
     }
   }

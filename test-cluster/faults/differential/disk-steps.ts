@@ -5,9 +5,20 @@ import { join } from 'node:path'
 import { must } from '@trimaran/common'
 import { runOk, until } from '../../support/run.ts'
 import { Client, recordsIn } from './client.ts'
-import type { Node } from './cluster.ts'
+import { type Node, stepTimeoutMs } from './cluster.ts'
 import { LogDirProbe } from './log-dir-probe.ts'
-import { expectIsr, perNode, type Step, underLoad, wait } from './steps.ts'
+import {
+  expectIsr,
+  expectPartition,
+  kill,
+  perNode,
+  restoreLeader,
+  sequence,
+  start,
+  type Step,
+  underLoad,
+  wait,
+} from './steps.ts'
 import { topic } from './workload.ts'
 
 const folder = `${topic}-0`
@@ -93,4 +104,30 @@ export const failLogDir: Step = async context => {
   // Kafka reports the directories of new replicas to the controller in the background.
   await underLoad('all', wait(3), failWrites, expectIsr('follower', 'controller'))(context)
   Object.assign(context.responses, await probe.afterFailure())
+}
+
+/** Kafka needs a session timeout for each failover, so it gets fewer kills. */
+const killCounts = { trimaran: 50, kafka: 10 }
+/** About a second of the load, which is long enough for a leader to skip a slow follower. */
+const recordsPerKill = 80
+
+/** Slows the follower's disk, and repeatedly kills the leader, which then returns and leads again. */
+export const killLeaderBesideSlowFollower: Step = async context => {
+  const { side, nodes, workload, notes } = context
+  const { FAULT_SLOW, FAULT_TRIGGERED } = nodes.follower.faultFiles
+  const count = Number(process.env['TRIMARAN_LEADER_KILLS'] ?? killCounts[side])
+  assert(Number.isInteger(count) && count > 0, 'TRIMARAN_LEADER_KILLS must be a positive integer')
+  const failover = expectPartition(({ leaderId }) => {
+    assert(leaderId >= 0 && leaderId !== nodes.leader.id, 'the partition has no new leader')
+  })
+  fs.symlinkSync(fs.realpathSync(nodes.follower.dataDirectory), FAULT_SLOW)
+  for (let done = 0; done < count; done++) {
+    const goal = workload.expected.size + recordsPerKill
+    await until('records are acknowledged', () => workload.expected.size >= goal, stepTimeoutMs)
+    assert(isTriggered(nodes.follower), 'no write was slow')
+    fs.rmdirSync(FAULT_TRIGGERED)
+    await sequence(kill('leader'), failover, start('leader'), restoreLeader)(context)
+  }
+  fs.rmSync(FAULT_SLOW)
+  notes.push(`${count} kills`)
 }

@@ -101,6 +101,8 @@ for (const scenario of selected) {
   const violations = kafka === null ? [] : compare(trimaran, kafka).violations
   for (const violation of [...violations, ...healthViolations(trimaran, scenario.endsHealthy)])
     fail(`${name}: Trimaran ${violation}`)
+  if (scenario.losesNothing && trimaran.lost !== 0)
+    fail(`${name}: Trimaran does not serve every acknowledged record`)
   if (kafka !== null) rows.push({ scenario, trimaran, kafka })
 }
 console.log(`Compared ${rows.length} of ${scenarios.length} scenarios.`)

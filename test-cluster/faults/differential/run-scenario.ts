@@ -24,7 +24,7 @@ export interface Job {
 const initialRecords = 4500
 const healthAttempts = 5
 
-async function setUp(cluster: Cluster, scenario: Scenario): Promise<Context> {
+async function setUp(cluster: Cluster, scenario: Scenario, side: Side): Promise<Context> {
   const workload = new Workload(cluster)
   await Promise.all(cluster.nodes.map(node => cluster.start(node)))
   const controller = await workload.retry(async client => {
@@ -34,7 +34,7 @@ async function setUp(cluster: Cluster, scenario: Scenario): Promise<Context> {
   const next = (distance: number) =>
     cluster.node(((controller.id - 1 + distance) % voterIds.length) + 1)
   const nodes = { controller, leader: next(1), follower: next(2) }
-  const context = { cluster, workload, nodes, notes: [], responses: {} }
+  const context = { side, cluster, workload, nodes, notes: [], responses: {} }
   console.log(all.map(role => `${role}: node ${nodes[role].id}`).join(', '))
 
   const { replicas = all, topicSettings } = scenario
@@ -64,7 +64,7 @@ async function runScenario(job: Job): Promise<Result> {
       ? await trimaranProduct()
       : await (await import('./kafka.ts')).kafkaProduct(job.kafkaJars, job.kafkaCache)
   const cluster = await Cluster.create(product, job.directory, scenario)
-  const context = await setUp(cluster, scenario)
+  const context = await setUp(cluster, scenario, job.side)
   for (const [index, step] of scenario.steps.entries()) {
     console.log(`${new Date().toISOString()} step ${index + 1}`)
     await step(context)

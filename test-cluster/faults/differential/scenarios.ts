@@ -9,6 +9,7 @@ import {
   failLogDir,
   failSegmentReads,
   hangDisk,
+  killLeaderBesideSlowFollower,
   replaceDisk,
   tearLogTail,
 } from './disk-steps.ts'
@@ -49,6 +50,8 @@ export interface Scenario extends ClusterOptions {
   readonly topicSettings?: Settings
   /** The fault leaves nothing for an operator to do, so an alarm at the end is false. */
   readonly endsHealthy?: boolean
+  /** Trimaran must keep every acknowledged record, even if Kafka does not. */
+  readonly losesNothing?: boolean
   readonly steps: readonly Step[]
 }
 
@@ -84,6 +87,14 @@ export const scenarios: readonly Scenario[] = [
     description: '`kill -9` of the leader, which is also the active controller',
     replicas: ['controller', 'leader', 'follower'],
     steps: [underLoad('all', kill('controller'), expectIsr('leader', 'follower'))],
+  },
+  {
+    name: 'slow-follower-kills',
+    description:
+      'Repeated `kill -9` of the leader under `acks=1`, while a follower has a slow disk',
+    hasDiskFaults: true,
+    losesNothing: true,
+    steps: [underLoad(1, killLeaderBesideSlowFollower)],
   },
   {
     name: 'rolling-restart',

@@ -4,6 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { must } from '@trimaran/common'
 import { procText } from '../../support/proc.ts'
 import type { Cluster, Node } from './cluster.ts'
+import type { Side } from './comparison.ts'
 import { block, type Traffic } from './network.ts'
 import { topic, type Workload } from './workload.ts'
 
@@ -15,6 +16,7 @@ export type Role = 'leader' | 'follower' | 'controller'
 export const all: readonly Role[] = ['leader', 'follower', 'controller']
 
 export interface Context {
+  readonly side: Side
   readonly cluster: Cluster
   readonly workload: Workload
   readonly nodes: Readonly<Record<Role, Node>>

@@ -61,6 +61,7 @@ test('a leader that pauses and resumes', async () => {
 test('an isolated leader that acknowledges acks=1', async () => {
   const { cluster, client, controller, first, second, create, isrOf, scene } = await up({
     'silence.detection.enable': false,
+    'acks.one.wait.for.followers': false,
   })
   await create('orders', [[first, second, controller]])
   cluster.partition([first], [controller, second])

@@ -179,7 +179,7 @@ class ProductionRun implements FaultTarget {
       key === 'holds' ? (value as unknown[]).length : (value as unknown),
     )
     this.#log(`${name}: ${details}`)
-    // Any other fault may lose acks=1 records, as it may on Kafka.
+    // The acks=1 load also requires that no write fails, which only a clean restart ensures.
     if (isCleanRestart(fault)) return this.#restartUnderLoad(fault)
     await inject(this, fault)
     await this.#untilRecovered()

@@ -34,10 +34,10 @@ const pauseMs = isCiTier ? 600 : 200
 const recordsPerState = 1.5 * recordsPerSecond
 
 /**
- * Starts plain and transactional producers with acks=all and a consumer, on plain and compacted
- * topics.
+ * Starts plain and transactional producers and a consumer, on plain and compacted topics. `acks`
+ * applies to the plain producers, whose records must survive with either value.
  */
-async function startLoad(cluster: CliCluster, path: string) {
+async function startLoad(cluster: CliCluster, path: string, acks: -1 | 1) {
   // Three topics have the same small segments. One is enough, and each roll syncs several files.
   const topics = topicsWithCompaction('load', 3, {}).filter(({ name }) => !/rolled-[23]/.test(name))
   for (const { name, partitions, configs } of topics)
@@ -49,7 +49,7 @@ async function startLoad(cluster: CliCluster, path: string) {
     file,
     producers: 1,
     consumers: 1,
-    acks: -1,
+    acks,
     recordsPerSecond,
     transactions: true,
     seed: 1,
@@ -79,7 +79,7 @@ const servingIn = (mixed: MixedCluster, load) => async (version: Version, topic:
 }
 
 test.skipIf(!hasRelease(release))(
-  `a cluster of ${release} is upgraded node by node under load, and loses nothing`,
+  `a cluster of ${release} is upgraded node by node under acks=1 load, and loses nothing`,
   { timeout: 600_000 },
   async () => {
     const scratch = mkdtempSync(join(tmpdir(), 'trimaran-upgrade-'))
@@ -92,7 +92,7 @@ test.skipIf(!hasRelease(release))(
     expect(cluster.nodeIds.map(node => mixed.versionOf(node))).toEqual(['old', 'old', 'old'])
     const client = new ClusterClient({ bootstrapServers: cluster.bootstrapServers })
     onTestFinished(() => client.close())
-    const load = await startLoad(cluster, join(scratch, 'history.jsonl'))
+    const load = await startLoad(cluster, join(scratch, 'history.jsonl'), 1)
     const group = await startGroupWorkload(cluster, client, 'upgraded', { pauseMs })
     await load.goesOn()
 
@@ -144,7 +144,7 @@ test.skipIf(!hasRelease(release))(
     onTestFinished(() => cluster.destroy())
     await cluster.launch(oldMain)
     const mixed = new MixedCluster(cluster, oldMain)
-    const load = await startLoad(cluster, join(scratch, 'history.jsonl'))
+    const load = await startLoad(cluster, join(scratch, 'history.jsonl'), -1)
     const fileOf = (node: number): string =>
       join(nodeDirectory(cluster.directory, node), 'server.properties')
     const restartWith = async (node: number, ...lines: string[]): Promise<void> => {
