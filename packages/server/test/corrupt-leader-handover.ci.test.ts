@@ -67,11 +67,10 @@ async function withQuorumRole(role) {
 }
 
 describe('a corrupt leader that stops', () => {
-  // Waiting for those records would need an unclean election.
   test.each([
     ['has located the corruption', 0],
     ['is still locating the corruption', 1500],
-  ])('keeps a follower electable that lacks corrupt records, if it %s', async (_, readMs) => {
+  ])('keeps its intact acks=1 records for a salvage, if it %s', async (_, readMs) => {
     const cluster = await withStoppedFollower()
     cluster.readMs[1] = readMs
     await corrupt(cluster, lastRecord)
@@ -80,13 +79,17 @@ describe('a corrupt leader that stops', () => {
     cluster.readMs[1] = 0
     cluster.start(2)
     await cluster.nodes.run(3000)
-    const [{ hint }] = logged(cluster, 'stopping with the only complete copy')
-    expect(hint).toContain('this replica is corrupt')
-    const replicatedCount = cluster.replicaOn(2).logEndOffset
+    expect(cluster.partition.leader).toBe(-1)
     cluster.start(1)
     await cluster.nodes.run(15_000)
+    expect(cluster.nodes.status(1).warnings).toContainEqual(
+      expect.stringContaining('trimaran elect --type unclean'),
+    )
+    const partitions = [{ topic: 'orders', partition: 0 }]
+    await cluster.call('electLeaders', { kind: 'unclean', partitions })
+    await cluster.nodes.run(5000)
     expect(cluster.partition.isr.toSorted()).toEqual([1, 2])
-    expect(await cluster.lost()).toEqual(cluster.acknowledged.slice(replicatedCount))
+    expect(await cluster.lost()).toHaveLength(1)
   })
 
   test('loses nothing because of a corrupt record that the follower has', async () => {
@@ -193,19 +196,21 @@ describe('a corrupt leader that keeps running', () => {
     expect(await cluster.lost()).toEqual([])
   })
 
-  test.each(['leader', 'follower'])('accepts acks=1 as the %s of a lost quorum', async role => {
-    const cluster = await withQuorumRole(role)
-    for (const id of [2, 3]) cluster.nodes.kill(id)
-    // A failover that is requested before the loss is noticed would be in doubt.
-    await cluster.load(5000)
-    await corrupt(cluster, firstRecord)
-    await cluster.load(20_000)
-    expect(await cluster.load(1000)).toHaveLength(50)
-    for (const id of [2, 3]) cluster.start(id)
-    await cluster.load(15_000)
-    expect(cluster.partition.leader).not.toBe(1)
-    expect(await cluster.lost()).toEqual([])
-  })
+  test.each(['leader', 'follower'])(
+    'fails over after it was the %s of a lost quorum',
+    async role => {
+      const cluster = await withQuorumRole(role)
+      for (const id of [2, 3]) cluster.nodes.kill(id)
+      // A failover that is requested before the loss is noticed would be in doubt.
+      await cluster.load(5000)
+      await corrupt(cluster, firstRecord)
+      expect(await cluster.load(12_000)).toEqual([])
+      for (const id of [2, 3]) cluster.start(id)
+      await cluster.load(15_000)
+      expect(cluster.partition.leader).not.toBe(1)
+      expect(await cluster.lost()).toEqual([])
+    },
+  )
 
   test.each([
     ['stays corrupt', false],
@@ -238,14 +243,16 @@ describe('a corrupt leader that keeps running', () => {
     expect(await cluster.lost()).toEqual([])
   })
 
-  test('acknowledges locally again if the failover was withdrawn long before an outage', async () => {
+  test('skips a slow follower again once the failover is withdrawn', async () => {
     const cluster = await HandoverCluster.start([1, 2, 3])
-    changeIsrRequests(cluster, () => [])
+    const unavailable = changeIsrRequests(cluster, () => [])
     await corrupt(cluster, firstRecord)
     flipBit(cluster, 1, log => log.indexOf('=record'))
     await cluster.load(45_000)
-    cluster.nodes.kill(2, 3)
-    await cluster.load(20_000)
+    unavailable.mockRestore()
+    cluster.withholdRecords(2)
+    await cluster.load(3000)
+    expect(cluster.partition.leader).toBe(1)
     expect(await cluster.load(1000)).toHaveLength(50)
   })
 

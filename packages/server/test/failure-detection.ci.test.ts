@@ -135,8 +135,6 @@ test.each([
   nodes.kill(follower)
   await nodes.run(500)
   expect(fences).toHaveLength(count)
-  const hasWarned = nodes.logged.some(({ phrase }) => phrase.includes('can lose acks=1 records'))
-  expect(hasWarned).toBe(settings['disconnect.detection.enable'] === 'true')
   await nodes.run(9000)
   expect(fences).toMatchObject([{ node: follower }])
 })

@@ -133,8 +133,8 @@ async function commit() {
 }
 
 test('three disks that fill together reject producers, commit all they accepted, and resume after a deletion (F15)', async () => {
-  // Without fast failure detection, acks=1 lets the leader run ahead and fill its disk first.
-  await cluster(3, {}, { 'silence.detection.enable': 'false' })
+  // Kafka's acks=1 lets the leader run ahead and fill its disk first.
+  await cluster(3, {}, { 'acks.one.wait.for.followers': 'false' })
   await createTopic('other', [2, 3, 1])
   // A space check may count a pending write twice, so the leader can stop just above its reserve.
   for (const nodeId of [2, 3]) diskOf(nodeId).externallyUsedBytes = 4 * kibibyte
@@ -205,7 +205,7 @@ test.each([
 
 test('a leader with free space accepts nothing that its required followers are too full to replicate', async () => {
   // The leader must run ahead, so that both followers fill up before it rejects a record.
-  await cluster(3, {}, { 'silence.detection.enable': 'false' })
+  await cluster(3, {}, { 'acks.one.wait.for.followers': 'false' })
   for (const nodeId of [2, 3]) await leaveFree(nodeId, reserveBytes * 2)
   await nodes.run(1000)
   const { errorMessage, count } = await produceUntilRejected({ acks: 1 })

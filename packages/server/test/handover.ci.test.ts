@@ -67,16 +67,19 @@ describe.each([
     expect(cluster.partition).toMatchObject({ leader: 1, isr: [1, 2] })
   })
 
-  test('a replica that returns below the minimum ISR joins only with its backlog', async () => {
+  test('a replica that returns below the minimum ISR leads only with its backlog', async () => {
     const cluster = await HandoverCluster.start([1, 2], { overrides })
     await cluster.stop(1)
     await cluster.load(1000)
     cluster.writeMs[1] = 100
-    const { length } = cluster.acknowledged
     cluster.start(1)
     await cluster.load(10_000, { until: () => cluster.partition.isr.includes(1) })
-    const [replica] = cluster.nodes.running.get(1).broker.partitions()
-    expect(replica.logEndOffset).toBeGreaterThanOrEqual(length)
+    await cluster.load(500)
+    expect(await cluster.electPreferred()).toMatchObject({
+      errorCode: errorCodes.PREFERRED_LEADER_NOT_AVAILABLE,
+    })
+    cluster.writeMs[1] = 0
+    await cluster.load(1000)
     expect(await cluster.electPreferred()).toMatchObject({ errorCode: errorCodes.NONE })
     expect(await cluster.lost()).toEqual([])
     expect(cluster.partition.leader).toBe(1)
@@ -97,14 +100,15 @@ describe.each([
     expect(await cluster.lost()).toEqual([])
   })
 
-  test('a preferred election waits for the preferred leader, and fails after 3 s', async () => {
+  test('a preferred election fails until the preferred leader is complete', async () => {
     const cluster = await withIncompleteFollower([1, 2, 3], { overrides })
     await cluster.reassign([2, 1, 3])
     expect(await cluster.electPreferred()).toMatchObject({
       errorCode: errorCodes.PREFERRED_LEADER_NOT_AVAILABLE,
-      errorMessage: expect.stringContaining('has not confirmed'),
+      errorMessage: expect.stringContaining('may lack records'),
     })
-    cluster.nodes.clock.after(500, () => cluster.resume(2))
+    cluster.resume(2)
+    await cluster.load(500)
     expect(await cluster.electPreferred()).toMatchObject({ errorCode: errorCodes.NONE })
     expect(await cluster.lost()).toEqual([])
     expect(cluster.partition.leader).toBe(2)
@@ -135,11 +139,11 @@ describe.each([
     ['a preferred election', each => each.reassign([2, 3, 1]).then(() => each.electPreferred())],
     ['a reassignment', each => each.reassign([2])],
     ['a removal', each => each.call('unregisterBroker', { brokerId: 3 })],
-  ])('%s waits for a leader that has not contacted a new controller', async (_change, request) => {
+  ])('%s by a new controller elects no incomplete replica', async (_change, request) => {
     const cluster = await withIncompleteFollower([1, 2, 3], { overrides })
     cluster.onTheWay = (from, to, frame) =>
       from === 3 && to === 2 && decodeEnvelope(frame.slice()).call === 'heartbeat' ? null : frame
-    // Node 3 only inherits the acks=1 records, so it does not hold its full session for them.
+    // Node 3 only inherits the acks=1 records, and acknowledges none itself.
     await cluster.stop(1, { acks: -1 })
     await cluster.nodes.run(500)
     expect(cluster.nodes.running.get(2).controller.isActive).toBe(true)
@@ -166,6 +170,7 @@ describe.each([
       errorCode: errorCodes.REQUEST_TIMED_OUT,
     })
     cluster.resume(2)
+    await cluster.load(500)
     expect(await cluster.call('unregisterBroker', { brokerId: 1 })).toMatchObject({ errorCode: 0 })
     expect(await cluster.lost()).toEqual([])
   })
@@ -183,21 +188,21 @@ test('cancelling a reassignment does not return leadership to an incomplete repl
     errorCode: errorCodes.INVALID_REPLICA_ASSIGNMENT,
   })
   cluster.resume(2)
+  await cluster.load(500)
   expect(await cluster.reassign(null)).toMatchObject({ errorCode: errorCodes.NONE })
   expect(await cluster.lost()).toEqual([])
   expect(cluster.partition).toMatchObject({ leader: 2, replicas: [2] })
 })
 
-test('the periodic rebalance delays acks=1 only while the preferred leader is close', async () => {
+test('the periodic rebalance waits for an incomplete preferred leader, without delaying acks=1', async () => {
   const overrides = { 'leader.imbalance.check.interval.seconds': '1' }
   const cluster = await HandoverCluster.start([1, 2, 3], { overrides })
   cluster.withholdRecords(2)
   await cluster.load(600)
   await cluster.reassign([2, 1, 3])
-  expect(Math.max(...(await cluster.load(3000)))).toBeLessThan(2000)
-  const later = await cluster.load(3000)
-  expect(later.length).toBeGreaterThan(140)
-  expect(Math.max(...later)).toBeLessThan(50)
+  const latencies = await cluster.load(3000)
+  expect(latencies.length).toBeGreaterThan(140)
+  expect(Math.max(...latencies)).toBeLessThan(50)
   expect(cluster.partition.leader).toBe(1)
   cluster.resume(2)
   await cluster.load(1500)
@@ -252,7 +257,7 @@ test('an unclean election ends the wait for a leader that does not return', asyn
   expect(cluster.partition.leader).toBe(2)
 })
 
-test('a new controller completes a reassignment that waits for a handover', async () => {
+test('a new controller completes a reassignment that waits for a complete replica', async () => {
   const cluster = await HandoverCluster.start([2, 3])
   expect(cluster.nodes.running.get(1).controller.isActive).toBe(true)
   cluster.withholdRecords(3)
@@ -273,21 +278,9 @@ test('fencing the previous controller does not complete a waiting reassignment',
   await cluster.reassign([2])
   cluster.nodes.kill(1)
   await cluster.load(1000)
-  // The leader's first heartbeat was thus the last one, which completed the controller's failover.
   expect(cluster.nodes.running.get(2).controller.isActive).toBe(true)
   expect(await cluster.lost()).toEqual([])
   expect(cluster.partition).toMatchObject({ leader: 3, isr: [3, 2] })
-})
-
-test('a leader whose report is lost is not replaced', async () => {
-  const cluster = await withIncompleteFollower([3, 2], { overrides: kafkaDetection })
-  await cluster.reassign([2, 3])
-  cluster.onTheWay = (_from, _to, frame) =>
-    decodeEnvelope(frame.slice()).call === 'prepareHandover' ? null : frame
-  expect(await cluster.electPreferred()).toMatchObject({
-    errorCode: errorCodes.PREFERRED_LEADER_NOT_AVAILABLE,
-  })
-  expect(await cluster.lost()).toEqual([])
 })
 
 test('a partition that waits in a shutdown takes no other one offline', async () => {
@@ -308,15 +301,6 @@ test('a partition that waits in a shutdown takes no other one offline', async ()
   await cluster.stop(1)
   const { partitions } = nodes.running.get(3).image.topicsByName.get('other')
   expect(partitions.map(({ leader }) => leader)).toEqual([3, 3, 3, 3, 3, 3])
-})
-
-test.each([[[1]], [[1, 2, 3]]])('a held write waits only for its commit (%j)', async replicas => {
-  const cluster = await HandoverCluster.start(replicas)
-  cluster.writeMs[1] = 1
-  cluster.replicaOn(1).leading.beginHandover(cluster.nodes.clock.nowMs)
-  const latencies = await cluster.load(20)
-  await cluster.nodes.run(50)
-  expect(latencies).toEqual([expect.any(Number)])
 })
 
 test('the node warns while a clean stop would take a partition offline', async () => {
@@ -371,7 +355,7 @@ test('a reassignment does not drop a leader that a new controller waits for', as
   expect(cluster.partition.replicas).toContain(3)
 })
 
-test('the ELR takes over if the last leader registers again, but stays fenced', async () => {
+test('a complete ELR member takes over at once if the last leader stays fenced', async () => {
   const cluster = await HandoverCluster.start([3, 2], { overrides: kafkaDetection })
   await cluster.nodes.run(200)
   await cluster.stop(2, { acks: -1 })
@@ -380,9 +364,8 @@ test('the ELR takes over if the last leader registers again, but stays fenced', 
     from === 3 && decodeEnvelope(frame.slice()).call === 'heartbeat' ? null : frame
   for (const id of [3, 2]) cluster.start(id)
   await cluster.nodes.run(5000)
-  expect(cluster.partition).toMatchObject({ leader: -1, elr: [2] })
-  await cluster.nodes.run(7000)
   expect(cluster.partition.leader).toBe(2)
+  expect(await cluster.lost()).toEqual([])
 })
 
 test('the ELR survives a restart of the last leader without a handover', async () => {

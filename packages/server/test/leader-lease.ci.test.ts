@@ -1,6 +1,6 @@
 import { runToCompletion } from '@trimaran/common'
 import { apis, errorCodes } from '@trimaran/protocol'
-import { describe, expect, test } from 'vitest'
+import { expect, test } from 'vitest'
 import { TestClient } from '@trimaran/test-support/broker/client'
 import { batchOf } from '@trimaran/test-support/broker/test-cluster'
 import { loadConfig } from '../../config/src/server-config.ts'
@@ -82,6 +82,14 @@ async function start({
     },
     lost: () =>
       sends.filter(each => each.errorCode === 0 && each.baseOffset >= replica(third).logEndOffset),
+    /** Fetches beyond the log end, which only a leader with a lease may report as an error. */
+    async fetchBeyondEnd() {
+      const partitions = [{ partition: 0, fetchOffset: 1, partitionMaxBytes: 1000 }]
+      const limits = { maxWaitMs: 0, minBytes: 0, maxBytes: 1000 }
+      const request = { replicaId: -1, ...limits, topics: [{ topic: 'orders', partitions }] }
+      const { responses } = await client(leader).call(apis.fetch, 4, request)
+      return responses[0].partitions[0].errorCode
+    },
     async settled(response, afterMs) {
       await nodes.run(afterMs)
       return response
@@ -116,12 +124,12 @@ test.each(
     [fault, true],
   ]),
 )(
-  'a leader that %s for 8.9 s loses no acks=1 record (active controller: %s)',
+  'a leader that %s for longer than its session loses no acks=1 record (active controller: %s)',
   async (fault, leadsQuorum) => {
     const cluster = await start({ leadsQuorum })
     expect(Math.max(...(await cluster.load(500)))).toBeLessThan(50)
     cluster.drop(faults[fault](cluster))
-    await cluster.load(8900)
+    await cluster.load(11_000)
     cluster.drop(nothing)
     await cluster.load(3000)
     expect(cluster.lost()).toEqual([])
@@ -129,26 +137,29 @@ test.each(
   },
 )
 
-test('a controller in the minority cannot confirm a leader', async () => {
+test('a controller in the minority cannot let a leader skip its followers', async () => {
   const { leader, next, drop, load } = await start({ size: 5 })
   drop(isolating(leader, next))
   expect(Math.min(...(await load(5000)))).toBe(Infinity)
 })
 
 test('a confirmation that was delayed in a socket is no lease', async () => {
-  const { nodes, leader, next, drop, load } = await start()
+  const { nodes, leader, next, drop, fetchBeyondEnd, settled } = await start()
   const delayed = []
   nodes.onTheWay = (from, to, frame) => {
     if (to !== leader) return frame
     if (from === next && decodeEnvelope(frame).call === 'describeQuorum') delayed.push(frame)
     return null
   }
-  await load(600)
+  void fetchBeyondEnd()
+  await nodes.run(600)
   drop(isolating(leader))
   await nodes.run(2000)
   expect(delayed).not.toEqual([])
+  const errorCode = fetchBeyondEnd()
+  await nodes.run(10)
   for (const frame of delayed) nodes.receiver(leader).frame(next, frame)
-  expect(Math.min(...(await load(500)))).toBe(Infinity)
+  expect(await settled(errorCode, 2600)).toBe(errorCodes.NOT_LEADER_OR_FOLLOWER)
 })
 
 test.each([false, true])(
@@ -187,21 +198,17 @@ test('a healthy cluster sends no lease requests, and an idle partition acknowled
   expect(requests).toBe(0)
 })
 
-test.each([
-  { afterMs: 0, withinMs: 10_500 },
-  { afterMs: 10_000, withinMs: 700 },
-])(
-  'acks=1 that starts $afterMs ms after a quorum loss is acknowledged within $withinMs ms',
-  async ({ afterMs, withinMs }) => {
-    const { nodes, next, third, load } = await start()
-    nodes.kill(next, third)
-    await nodes.run(afterMs)
-    expect(Math.max(...(await load(withinMs)))).toBeLessThan(withinMs)
-    expect(Math.max(...(await load(2000)))).toBeLessThan(20)
-  },
-)
+test('acks=1 waits for followers that failed together with the quorum', async () => {
+  const { nodes, next, third, load } = await start()
+  nodes.kill(next, third)
+  expect(Math.min(...(await load(12_000)))).toBe(Infinity)
+  nodes.start(next, [1, 2, 3])
+  await load(12_000)
+  expect(Math.max(...(await load(500)))).toBeLessThan(20)
+})
 
 const longSession = { 'broker.session.timeout.ms': '30000' }
+const kafkaAcks = { 'acks.one.wait.for.followers': 'false' }
 const kafkaDetection = { 'silence.detection.enable': 'false' }
 
 /**
@@ -226,12 +233,11 @@ async function disconnect({ nodes, leader, next, third, drop, load }, forMs, isR
 test.each([
   { overrides: {}, forMs: 8500, leadsQuorum: false },
   { overrides: {}, forMs: 8500, leadsQuorum: true },
-  { overrides: longSession, forMs: 29_000, leadsQuorum: true },
   { overrides: longSession, leaderOverrides: {}, forMs: 13_000 },
   { overrides: longSession, leaderOverrides: kafkaDetection, forMs: 2000 },
   { overrides: kafkaDetection, forMs: 8000, leadsQuorum: false },
   { overrides: kafkaDetection, forMs: 8000, leadsQuorum: true },
-])('a firewall that rejects a leader within its session loses no record: %j', async options => {
+])('a firewall that rejects a leader loses no record: %j', async options => {
   const cluster = await start(options)
   await cluster.load(500)
   await disconnect(cluster, options.forMs, true)
@@ -247,156 +253,84 @@ test.each([
   { leadsQuorum: false, isRefused: true, idleMs: 5000 },
   { leadsQuorum: false, isRefused: null, idleMs: 0 },
   { leadsQuorum: true, isRefused: null, idleMs: 0 },
-])('a leader that skips its followers gets its whole session: %j', async options => {
+])('a leader that skips its followers leads again after an outage: %j', async options => {
   const cluster = await start(options)
   cluster.drop(dropsFetches)
   expect(Math.max(...(await cluster.load(1000)))).toBeLessThan(450)
   await cluster.nodes.run(options.idleMs)
   await disconnect(cluster, 5000, options.isRefused)
-  expect(cluster.replica(cluster.third).leaderEpoch).toBe(0)
+  expect(cluster.replica(cluster.third).image.leader).toBe(cluster.leader)
+  expect(cluster.lost()).toEqual([])
   expect(cluster.truncations).toEqual([])
 })
 
-test.each([
-  { hasCaughtUp: true, withinMs: 200 },
-  { hasCaughtUp: false, withinMs: 9500 },
-])('a killed leader that has skipped its followers is replaced: %j', async options => {
-  const { nodes, leader, third, drop, load, replica } = await start()
-  drop(dropsFetches)
-  await load(1000)
-  if (options.hasCaughtUp) drop(nothing)
-  await nodes.run(15_000)
-  nodes.kill(leader)
-  await nodes.run(options.withinMs)
-  expect(replica(third).leaderEpoch).toBe(1)
-})
-
-test.each([true, null])(
-  'a new controller that missed the request for a full session grants it (refused: %s)',
-  async isRefused => {
-    for (const missed of ['next', 'third']) {
-      const cluster = await start({ leadsQuorum: true })
-      const { leader, drop, load } = cluster
-      const isMissed = (from, to, { body }) =>
-        from === leader && to === cluster[missed] && body?.isLocal
-      drop((...frame) => dropsFetches(...frame) || isMissed(...frame))
-      expect(Math.max(...(await load(1000)))).toBeLessThan(450)
-      await disconnect(cluster, 5000, isRefused)
-      expect(cluster.truncations).toEqual([])
-    }
-  },
-)
-
-test.each(['restart', 'reconnect'])(
-  'when the other voters %s after a long quorum loss, an unreachable leader gets a full session',
-  async recovery => {
+test.each([true, false])(
+  'a killed leader is replaced only if its skipped followers have caught up (%s)',
+  async hasCaughtUp => {
     const { nodes, leader, next, third, drop, load, replica } = await start()
-    drop(() => true)
-    if (recovery === 'restart') nodes.kill(next, third)
-    else for (const id of [next, third]) nodes.receiver(id).gone(leader, false, true)
-    expect((await load(12_000)).at(-1)).toBeLessThan(20)
-    drop(isolating(leader))
-    if (recovery === 'restart') for (const id of [next, third]) nodes.start(id, [1, 2, 3])
-    await load(7000)
-    expect(nodes.running.get(third).raft.status.leaderId).toBeOneOf([next, third])
-    expect(nodes.running.get(third).image.brokers.get(leader).fenced).toBe(false)
-    drop(nothing)
-    for (const id of [next, third]) {
-      nodes.receiver(id).reachable(leader)
-      nodes.receiver(leader).reachable(id)
-    }
+    drop(dropsFetches)
+    await load(1000)
+    if (hasCaughtUp) drop(nothing)
     await nodes.run(15_000)
-    expect(replica(third).logEndOffset).toBe(380)
     nodes.kill(leader)
-    await nodes.run(300)
-    expect(nodes.running.get(third).image.brokers.get(leader).fenced).toBe(true)
+    await nodes.run(hasCaughtUp ? 200 : 12_000)
+    expect(replica(third).image.leader).toBe(hasCaughtUp ? next : -1)
   },
 )
 
-describe('if the only follower restarts after a long quorum loss', () => {
-  async function restartFollower() {
-    const cluster = await start({ size: 5, replicas: 2 })
-    const { nodes, leader, next, drop, load, replica } = cluster
-    drop(() => true)
-    await load(12_000)
-    drop(isolating(leader))
-    await nodes.run(3000)
-    nodes.kill(next)
-    await nodes.run(300)
-    nodes.start(next, [1, 2, 3, 4, 5])
-    await nodes.run(2000)
-    expect(replica(next).image).toMatchObject({ leader: -1, isr: [leader, next] })
-    return cluster
-  }
-
-  test('a leader that returns within its session keeps its records', async () => {
-    const { nodes, leader, next, drop, replica } = await restartFollower()
-    drop(nothing)
-    await nodes.run(5000)
-    expect(replica(next).image.leader).toBe(leader)
-    expect(replica(next).logEndOffset).toBe(240)
-  })
-
-  test('the follower leads once that session has expired', async () => {
-    const { nodes, next, replica } = await restartFollower()
-    await nodes.run(8000)
-    expect(replica(next).image.leader).toBe(next)
-  })
-})
-
-test('a leader with a full session keeps its partition if a new controller fences its follower', async () => {
-  const { nodes, leader, next, third, drop, load } = await start({
-    size: 5,
-    replicas: 2,
-    leadsQuorum: true,
-  })
-  drop(dropsFetches)
-  await load(1000)
-  drop(isolating(leader, next))
-  await nodes.run(7000)
-  const { brokers, topicsByName } = nodes.running.get(third).image
-  expect(brokers.get(next).fenced).toBe(true)
-  expect(topicsByName.get('orders').partitions[0].leader).toBe(leader)
-})
-
-test('fencing a follower does not depose a leader with a full session', async () => {
-  const { nodes, leader, next, third, drop, load, replica } = await start({
-    size: 5,
-    leadsQuorum: true,
-  })
-  drop(dropsFetches)
-  await load(1000)
-  drop(isolating(leader, next))
-  await nodes.run(7000)
-  expect(replica(third).image).toMatchObject({ leader, isr: [leader, third] })
-})
-
-test('after a long quorum loss, the restart of a follower does not depose an awaited leader', async () => {
-  const { nodes, leader, next, third, drop, load, replica } = await start()
+test.each([
+  { restarts: [] },
+  { restarts: ['next', 'third'] },
+  { restarts: ['next'], size: 5, replicas: 2 },
+])('a leader that stays isolated after a long quorum loss loses nothing: %j', async options => {
+  const { restarts, size = 3 } = options
+  const cluster = await start(options)
+  const { nodes, leader, next, drop, load, replica, truncations } = cluster
+  const voters = [1, 2, 3, 4, 5].slice(0, size)
+  await load(500)
   drop(() => true)
-  await load(12_000)
+  expect(Math.min(...(await load(12_000)))).toBe(Infinity)
   drop(isolating(leader))
-  await nodes.run(3000)
-  const restarted = nodes.running.get(next).controller.isActive ? third : next
-  nodes.kill(restarted)
-  nodes.start(restarted, [1, 2, 3])
-  await nodes.run(2000)
-  expect(replica(third).isr).not.toContain(restarted)
-  expect(replica(third).image.leader).toBe(leader)
+  for (const role of restarts) {
+    nodes.kill(cluster[role])
+    nodes.start(cluster[role], voters)
+  }
+  expect(Math.min(...(await load(7000)))).toBe(Infinity)
+  drop(nothing)
+  await nodes.run(5000)
+  expect(replica(next).image.leader).not.toBe(-1)
+  expect(replica(next).logEndOffset).toBeGreaterThanOrEqual(10)
+  expect(truncations.filter(facts => facts.acknowledgedRecords > 0)).toEqual([])
 })
 
-test('a controller behind a firewall appends no fencing that could commit after the outage', async () => {
-  const { nodes, leader, next, third, drop, load, replica, truncations } = await start()
+test.each([2, 3])(
+  'a new controller that fences a leader and a follower elects none of %i incomplete replicas',
+  async replicas => {
+    const cluster = await start({ size: 5, replicas, leadsQuorum: true })
+    const { nodes, leader, next, third, drop, load, replica } = cluster
+    drop(dropsFetches)
+    await load(1000)
+    drop(isolating(leader, next))
+    await nodes.run(7000)
+    const { brokers, topicsByName } = nodes.running.get(third).image
+    expect(brokers.get(next).fenced).toBe(true)
+    expect(topicsByName.get('orders').partitions[0].leader).toBe(-1)
+    drop(nothing)
+    await nodes.run(7000)
+    expect(replica(next).logEndOffset).toBe(20)
+  },
+)
+
+test('a fencing that commits after an outage behind a firewall loses nothing', async () => {
+  const { nodes, leader, next, third, drop, load, truncations } = await start()
   drop(() => true)
   for (const id of [leader, third]) nodes.receiver(next).gone(id, true)
-  await load(12_000)
+  expect(Math.min(...(await load(12_000)))).toBe(Infinity)
   drop(isolating(third))
   nodes.receiver(next).reachable(leader)
   nodes.receiver(leader).reachable(next)
   await nodes.run(4000)
-  expect(replica(next).image.leader).toBe(leader)
-  expect(replica(next).logEndOffset).toBe(240)
-  expect(truncations).toEqual([])
+  expect(truncations.filter(facts => facts.acknowledgedRecords > 0)).toEqual([])
 })
 
 test('distant followers do not count as slow, so their leader keeps its fast failover', async () => {
@@ -430,21 +364,6 @@ test('the leader rebalance waits while the current leader skips its followers', 
   expect(replica(leader).logEndOffset).toBe(1)
 })
 
-test('a restarted broker does not inherit the full session of its previous process', async () => {
-  const { nodes, leader, third, drop, load } = await start()
-  drop(dropsFetches)
-  await load(1000)
-  nodes.kill(leader)
-  drop(nothing)
-  nodes.start(leader, [1, 2, 3])
-  await nodes.run(3000)
-  const isFenced = () => nodes.running.get(third).image.brokers.get(leader).fenced
-  expect(isFenced()).toBe(false)
-  nodes.kill(leader)
-  await nodes.run(200)
-  expect(isFenced()).toBe(true)
-})
-
 test.each([false, true])(
   'a leader keeps its partitions in an outage within a configured session (controller: %s)',
   async leadsQuorum => {
@@ -456,7 +375,7 @@ test.each([false, true])(
   },
 )
 
-test.each([{ replicas: 1 }, { size: 1 }, { overrides: kafkaDetection }])(
+test.each([{ replicas: 1 }, { size: 1 }, { overrides: kafkaAcks }])(
   'with %j, acks=1 needs only the local write',
   async options => {
     const { leader, drop, load } = await start(options)
@@ -465,13 +384,17 @@ test.each([{ replicas: 1 }, { size: 1 }, { overrides: kafkaDetection }])(
   },
 )
 
-test('acks=1 ignores min.insync.replicas, but needs the lease while the ELR has a candidate', async () => {
-  const { nodes, leader, next, drop, load } = await start({ leadsQuorum: true, replicas: 2 })
+test('acks=1 ignores min.insync.replicas, and the ELR member that it skips is not elected', async () => {
+  const { nodes, leader, next, drop, load, replica } = await start({
+    leadsQuorum: true,
+    replicas: 2,
+  })
   nodes.kill(next)
   expect(Math.max(...(await load(2000)))).toBeLessThan(50)
   drop(isolating(leader))
-  await nodes.run(1300)
-  expect(await load(50)).toEqual([Infinity])
+  nodes.start(next, [1, 2, 3])
+  await nodes.run(12_000)
+  expect(replica(next).image.leader).toBe(-1)
 })
 
 test('acks=1 times out on a leader that knows of a controller that it cannot reach', async () => {
@@ -483,8 +406,8 @@ test('acks=1 times out on a leader that knows of a controller that it cannot rea
   expect(sent.errorCode).toBe(errorCodes.REQUEST_TIMED_OUT)
 })
 
-test('acks=1 records that a longer partition loses are reported', async () => {
-  const { nodes, leader, drop, load, lost, truncations } = await start()
+test("the records that Kafka's acks=1 loses are reported", async () => {
+  const { nodes, leader, drop, load, lost, truncations } = await start({ overrides: kafkaAcks })
   drop(isolating(leader))
   await load(11_000)
   drop(nothing)
@@ -494,35 +417,28 @@ test('acks=1 records that a longer partition loses are reported', async () => {
 })
 
 test('a leader logs once that it serves without a lease, and once that it needs one again', async () => {
-  const { nodes, leader, drop, load } = await start()
+  const { nodes, leader, drop, fetchBeyondEnd } = await start()
   const logged = () =>
     nodes.logged
       .filter(({ nodeId, phrase }) => nodeId === leader && phrase.includes('leader lease'))
       .map(({ phrase }) => phrase)
   drop(isolating(leader))
-  await load(11_000)
+  void fetchBeyondEnd()
+  await nodes.run(11_000)
   expect(logged()).toEqual(['serving without a leader lease'])
   drop(nothing)
-  await load(5000)
+  await nodes.run(5000)
   expect(logged()).toEqual(['serving without a leader lease', 'leader lease is required again'])
 })
 
 test('a replaced leader neither resets consumers nor serves group offsets', async () => {
-  const { nodes, leader, next, client, drop, send, settled } = await start()
-  const partitions = [{ partition: 0, fetchOffset: 1, partitionMaxBytes: 1000 }]
-  const fetch = {
-    replicaId: -1,
-    maxWaitMs: 0,
-    minBytes: 0,
-    maxBytes: 1000,
-    topics: [{ topic: 'orders', partitions }],
-  }
+  const { nodes, leader, next, client, drop, send, fetchBeyondEnd, settled } = await start()
   const errors = async () => {
-    const [fetched, offsets] = await Promise.all([
-      client(leader).call(apis.fetch, 4, fetch),
+    const [fetchError, offsets] = await Promise.all([
+      fetchBeyondEnd(),
       client(leader).call(apis.offsetFetch, 5, { groupId: 'group', topics: null }),
     ])
-    return [fetched.responses[0].partitions[0].errorCode, offsets.errorCode]
+    return [fetchError, offsets.errorCode]
   }
   expect(await settled(errors(), 50)).toEqual([errorCodes.OFFSET_OUT_OF_RANGE, errorCodes.NONE])
   drop(isolating(leader))

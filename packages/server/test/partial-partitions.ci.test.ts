@@ -100,7 +100,6 @@ test.each([5000, 15_000])(
     const cluster = await IsrCluster.start({ minIsr: 1 })
     const { leader, controller, follower } = cluster
     cluster.cut([leader, follower], [leader, controller], [follower, controller])
-    // These writes make the leader waive its lease in the longer outage.
     await cluster.load(outageMs, { acks: 1 })
     cluster.cut([leader, follower])
     await cluster.load(2800)

@@ -17,7 +17,7 @@ test('probes of a withdrawn node share one job, which reads the warnings in its 
   const node = {
     monitoringScheduler: schedulerOf(clock),
     logDirs: null,
-    broker: { replicas: { handovers: { countLastCopies }, warningsWith: () => [] } },
+    broker: { replicas: { lastCopies: { count: countLastCopies }, warningsWith: () => [] } },
     statusSourcesWith: () => ({ broker: null, warnings }),
   }
   const first = withdrawalWarnings(node)

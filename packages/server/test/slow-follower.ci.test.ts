@@ -102,7 +102,7 @@ test('a follower that stays slow is journaled, and a brief delay is not', async 
 test('acks=1 waits again for a slow follower that has recovered', async () => {
   const { nodes, writeMs, send, round } = await start([1, 2])
   writeMs[2] = 100
-  await round()
+  await round([...partitions, 0])
   expect((await send(0)).copies).toEqual([1])
   writeMs[2] = 0
   await nodes.run(3000)

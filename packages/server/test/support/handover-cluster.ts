@@ -4,9 +4,7 @@ import { batchOf } from '@trimaran/test-support/broker/test-cluster'
 import { loadConfig } from '../../../config/src/server-config.ts'
 import { Nodes } from './nodes.ts'
 
-const ids = [1, 2, 3]
-
-/** Three nodes in virtual time with one partition, whose acknowledged records are tracked. */
+/** Nodes in virtual time with one partition, whose acknowledged records are tracked. */
 export class HandoverCluster {
   readonly nodes = new Nodes()
   readonly acknowledged = []
@@ -19,10 +17,12 @@ export class HandoverCluster {
   #withheld = new Set()
   #sentCount = 0
   #properties
+  #ids
 
-  static async start(brokerIds, { overrides = {}, configs = {} } = {}) {
+  static async start(brokerIds, { overrides = {}, configs = {}, size = 3 } = {}) {
     const cluster = new HandoverCluster()
     const { nodes } = cluster
+    const ids = (cluster.#ids = Array.from({ length: size }, (_, at) => at + 1))
     nodes.exchangesSettings = true
     nodes.onTheWay = (from, to, frame) => cluster.#forward(from, to, frame)
     cluster.#properties = loadConfig({ overrides }).properties
@@ -122,7 +122,7 @@ export class HandoverCluster {
 
   start(id) {
     this.nodes.machine(id).disk.crash('process')
-    this.nodes.start(id, ids, { properties: this.#properties })
+    this.nodes.start(id, this.#ids, { properties: this.#properties })
   }
 
   async call(kind, request) {
