@@ -115,7 +115,7 @@ export class LeaderState {
   /**
    * The ELR is complete only if the high watermark does not advance. Adding replicas thus count
    * while there may be an ELR: the controller may have completed the reassignment in a change whose
-   * metadata has not arrived, or may run release 0.5 or earlier, which always counts them.
+   * metadata has not arrived.
    */
   get effectiveMinIsr(): number {
     const { replicas, elr, partitionEpoch } = this.#image
