@@ -111,7 +111,7 @@ const killCounts = { trimaran: 50, kafka: 10 }
 /** About a second of the load, which is long enough for a leader to skip a slow follower. */
 const recordsPerKill = 80
 
-/** Slows the follower's disk, and repeatedly kills the leader, which then returns and leads again. */
+/** Slows the follower's disk, and repeatedly kills the leader, which returns and leads again. */
 export const killLeaderBesideSlowFollower: Step = async context => {
   const { side, nodes, workload, notes } = context
   const { FAULT_SLOW, FAULT_TRIGGERED } = nodes.follower.faultFiles
