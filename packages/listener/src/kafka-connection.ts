@@ -1,45 +1,30 @@
 import { realTimers } from '@trimaran/runtime/real-timers'
 import type { Socket } from 'node:net'
 import {
-  anonymousPrincipal,
   ClusterError,
   freeBuffer,
   isBytes,
   isOwned,
-  type LogEvent,
   markOwned,
-  type OpenRegion,
-  type Principal,
   readRegions,
   type ResponsePart,
-  type SecurityProtocol,
   totalLength,
-  usesSasl,
   withOpenRegions,
 } from '@trimaran/common'
 import { apis, FrameReader, FramingError, tlsOnPlaintextMessage } from '@trimaran/protocol'
-import {
-  ConnectionBackpressure,
-  type RequestInFlight,
-  type SharedLimits,
-} from './flow-control/backpressure.ts'
+import { ConnectionBackpressure, type RequestInFlight } from './flow-control/backpressure.ts'
 import {
   ConnectionAuthenticator,
   type AuthenticationLimits,
 } from './authentication/connection-authenticator.ts'
-import type { RateLimitedLogger } from './rate-limited-logger.ts'
+import { ArrivalTimes } from './arrival-times.ts'
+import type { ClosableConnectionContext } from './connection-context.ts'
+import type { ListenerContext } from './listener-context.ts'
 import { ConnectionMuter } from './flow-control/connection-muter.ts'
 import { RequestBurst } from './flow-control/request-burst.ts'
-import { readApiKey, waitsForEarlierRequests } from './request-order.ts'
+import { actionAfterReset, readApiKey, waitsForEarlierRequests } from './request-order.ts'
 import { readSocket } from './socket-reads.ts'
-import type { ConnectionLimits } from '@trimaran/config/listener-limits'
-import {
-  CloseConnection,
-  type ConnectionContext,
-  type OpenConnection,
-  type RecordMemory,
-} from '@trimaran/protocol/connection'
-import type { SaslSession } from '@trimaran/protocol/sasl'
+import { CloseConnection, type OpenConnection } from '@trimaran/protocol/connection'
 
 /**
  * Maximum frames per connection per event loop iteration, so that a burst of small requests does
@@ -62,36 +47,6 @@ const sizeFieldBytes = 4
 /** How long a closing connection waits for the client to close its side; see `#end`. */
 const lingerMs = 1_000
 
-/**
- * Sends a response that has file regions, and resolves with the bytes that remain to be written.
- * `onSent` reports progress, with the number of bytes that bypassed Node's socket. `memoryBytes`
- * are reserved for the response's records.
- */
-export type SendRegions = (
-  socket: Socket,
-  parts: readonly (Uint8Array | OpenRegion)[],
-  onSent: (sizeBytes: number) => void,
-  memoryBytes: number,
-) => Promise<Uint8Array[]>
-
-/** What a connection needs from the socket server that accepted it. */
-export interface ListenerContext {
-  readonly sendRegions?: SendRegions
-  readonly limits: ConnectionLimits
-  readonly shared: SharedLimits
-  readonly logEvent: LogEvent
-  readonly rateLimitedLogger: RateLimitedLogger
-  /**
-   * Resolves with null if there is no response. A rejection closes the connection after the earlier
-   * responses are written.
-   */
-  handle(context: ConnectionContext, frame: Uint8Array): Promise<readonly ResponsePart[] | null>
-  nowMs(): number
-  /** Reports a rejection other than `CloseConnection`, which may indicate a violated invariant. */
-  failed(error: unknown): void
-  closed(connection: KafkaConnection): void
-}
-
 /** An entry in the response queue, which is in request order. */
 interface ResponseSlot extends RequestInFlight {
   /** Undefined while the request is being handled, and null if it has no response. */
@@ -108,7 +63,9 @@ export class KafkaConnection {
   readonly context: ClosableConnectionContext
   readonly #socket: Socket
   readonly #listener: ListenerContext
+  readonly #onReleased: () => void
   readonly #frames: FrameReader
+  readonly #arrivals = new ArrivalTimes()
   readonly #backpressure: ConnectionBackpressure
   /** Receives all input until the client has authenticated. Null afterwards, and without SASL. */
   #authenticator: ConnectionAuthenticator | null = null
@@ -134,16 +91,21 @@ export class KafkaConnection {
   /** No more requests are handled, and further input is discarded. */
   #closing = false
   #ended = false
+  /** Set while the requests of a reset connection are handled. Resolves `context.drained`. */
+  #endDrain: (() => void) | null = null
+  #isReleased = false
 
   constructor(
     socket: Socket,
     context: ClosableConnectionContext,
     listener: ListenerContext,
+    onReleased: () => void,
     authentication?: AuthenticationLimits,
   ) {
     this.#socket = socket
     this.context = context
     this.#listener = listener
+    this.#onReleased = onReleased
     this.#frames = new FrameReader(listener.limits.requestMaxBytes, undefined, missingBytes =>
       this.#reserveFrame(missingBytes),
     )
@@ -177,7 +139,7 @@ export class KafkaConnection {
     socket.on('error', err =>
       this.#listener.logEvent('debug', 'connection failed', { ...this.#logFields(), err }),
     )
-    socket.on('close', () => this.#onClosed())
+    socket.on('close', hadError => this.#onClosed(hadError))
   }
 
   /** Returns whether the connection has exceeded one of its timeouts and should be closed. */
@@ -188,6 +150,10 @@ export class KafkaConnection {
     // A zero-copy response stays in flight while it waits for the client to read.
     const awaitsClient = this.#isSendingRegions && this.#socket.writableLength > 0
     const isBusy = this.#slots.length > 0 && !awaitsClient
+    // A reset connection no longer counts toward the connection limits, so a client over its quota
+    // could fill the request budget with them.
+    const isMutedAfterReset = this.#endDrain !== null && this.context.mutedForMs !== undefined
+    if (isMutedAfterReset && this.#listener.shared.requests.hasWaiters) return true
     this.#backpressure.updateUnreadBytes()
     if (this.#inputEndedMs !== null) {
       // A half-closed client is either waiting for a request to complete, or has not read a
@@ -207,7 +173,9 @@ export class KafkaConnection {
   }
 
   destroy(): void {
+    this.#closing = true
     this.#socket.destroy()
+    if (this.#endDrain !== null) this.#release()
   }
 
   /** Drops pending responses, except that a user who deletes its own credential gets the result. */
@@ -221,7 +189,8 @@ export class KafkaConnection {
   /** Stops accepting requests. Responses to in-flight requests are still written. */
   finish(): void {
     this.#closing = true
-    this.#flush()
+    if (this.#endDrain === null) this.#flush()
+    else this.#release()
   }
 
   #onData(chunk: Buffer, isBorrowed = false): void {
@@ -231,6 +200,9 @@ export class KafkaConnection {
       this.#authenticator.received(isBorrowed ? Buffer.from(new Uint8Array(chunk).buffer) : chunk)
       return
     }
+    const isWaiting =
+      this.#nextFrame !== null || this.#isYielding || this.context.mutedForMs !== undefined
+    this.#arrivals.onRead(chunk.length, this.#lastActiveMs, isWaiting)
     this.#backpressure.onBytesReceived(chunk.length)
     if (isBorrowed) this.#frames.addBorrowed(chunk)
     else this.#frames.add(markOwned(chunk))
@@ -271,6 +243,18 @@ export class KafkaConnection {
         this.#backpressure.onCaughtUp()
         break
       }
+      if (this.#endDrain !== null) {
+        const action = this.context.sasl?.isExchanging === true ? 'stop' : actionAfterReset(frame)
+        if (action === 'stop') return this.finish()
+        if (action === 'skip') {
+          this.#nextFrame = null
+          this.#arrivals.take(sizeFieldBytes + frame.length)
+          this.#backpressure.discard(sizeFieldBytes + frame.length)
+          // Releasing memory resumes other connections, and can thus re-enter this method.
+          if (this.#closing) return
+          continue
+        }
+      }
       const apiKey = readApiKey(frame)
       isBlocked =
         waitsForEarlierRequests(apiKey, this.#slots) ||
@@ -283,7 +267,7 @@ export class KafkaConnection {
     }
     if (this.#closing) return
     if (!isBlocked && this.#inputEndedMs !== null) this.finish()
-    else if (isBlocked && this.#frames.bufferedBytes >= readAheadBytes)
+    else if (this.#endDrain !== null || (isBlocked && this.#frames.bufferedBytes >= readAheadBytes))
       this.#backpressure.pauseReading()
     else this.#backpressure.readIfAllowed(isBlocked)
   }
@@ -342,6 +326,7 @@ export class KafkaConnection {
     }
     this.#nextFrame = null
     this.context.requestSinceMs = this.#waitingSinceMs ?? this.#lastActiveMs
+    this.context.requestArrivedMs = this.#arrivals.take(slot.frameBytes)
     // Produce requests start together instead, up to `framesPerIteration`.
     const isInBurst = this.#waitingSinceMs !== null && slot.apiKey !== apis.produce.key
     if (!isInBurst) this.#burst.end()
@@ -405,7 +390,13 @@ export class KafkaConnection {
     this.#isSendingRegions = false
     for (const part of slot.response ?? []) slot.responseBytes += part.length
     this.#backpressure.end(slot, slot.responseBytes)
-    if (this.context.closed) return
+    if (this.#isReleased) return
+    if (this.#endDrain !== null) {
+      this.#inputEndedMs = this.#listener.nowMs()
+      // The reset itself cancels other requests. If one is invalid, it sets `hasFailed`.
+      if (slot.apiKey !== apis.produce.key) slot.closeReason = null
+      if (slot.closeReason !== null || this.context.sasl?.hasFailed === true) return this.finish()
+    }
     // Start no further requests, because their responses would never be written.
     if (slot.closeReason !== null) this.#closing = true
     this.#lastActiveMs = this.#listener.nowMs()
@@ -420,7 +411,7 @@ export class KafkaConnection {
     while (done < this.#slots.length && reason === null) {
       const slot = this.#slots[done] as ResponseSlot
       if (slot.response === undefined) break
-      if (slot.response !== null) this.#write(slot.response)
+      if (slot.response !== null && this.#endDrain === null) this.#write(slot.response)
       writtenBytes += slot.responseBytes
       reason = slot.closeReason
       done++
@@ -518,70 +509,47 @@ export class KafkaConnection {
     this.#socket.once('close', () => clearTimeout(linger))
   }
 
-  #onClosed(): void {
+  /**
+   * A producer with acks=0 may leave as soon as it has sent its requests, and its kernel resets the
+   * connection if a response is unread. The requests that were received are still handled, under
+   * the same limits as before, unless this broker has decided to close the connection.
+   */
+  #onClosed(hadError: boolean): void {
+    for (const part of this.#failedWriteBuffers.splice(0)) freeBuffer(part)
+    // A credential that is accepted after the close would not be watched for revocation.
+    const isAuthenticating =
+      this.#authenticator !== null || this.context.sasl?.isExchanging === true
+    if (!hadError || this.#closing || isAuthenticating) return this.#release()
+    const { promise, resolve } = Promise.withResolvers<void>()
+    this.context.drained = promise
+    this.#endDrain = resolve
+    this.#inputEndedMs = this.#listener.nowMs()
+    this.#backpressure.pauseReading()
+    this.context.close()
+    this.#listener.shared.responses.partial.resume()
+    this.#backpressure.updateUnreadBytes()
+    // A paused stream may hold input, which it no longer emits.
+    const rest = this.#socket.read(this.#socket.readableLength) as Buffer | null
+    if (rest !== null) this.#onData(rest)
+    else this.#processFrames()
+  }
+
+  #release(): void {
+    if (this.#isReleased) return
+    this.#isReleased = true
     this.#closing = true
+    this.#endDrain?.()
     const pendingProduce = () => this.context.pendingProduce
     this.#backpressure.close(this.context.pendingDispatch?.then(pendingProduce) ?? pendingProduce())
     this.#muter.stop()
     this.#slots.length = 0
-    for (const part of this.#failedWriteBuffers.splice(0)) freeBuffer(part)
     this.context.close()
     this.#listener.shared.responses.partial.resume()
-    this.#listener.closed(this)
+    this.#onReleased()
   }
 
   #logFields(): Record<string, unknown> {
     const { listenerName, remoteAddress } = this.context
     return { listener: listenerName, remoteAddress }
-  }
-}
-
-/** The view of a connection that request handlers get. They can register close callbacks. */
-export class ClosableConnectionContext implements ConnectionContext {
-  readonly id: number
-  readonly listenerName: string
-  readonly securityProtocol: SecurityProtocol
-  principal: Principal | null
-  readonly remoteAddress: string
-  remotePort: number | undefined = undefined
-  closed = false
-  acceptsFileRegions = false
-  requestSinceMs = 0
-  isSliceOver = false
-  clientId: string | null = null
-  mutedForMs: (() => number) | undefined = undefined
-  hasFailed = false
-  /** The connection's memory reservation for fetched records. */
-  recordRoom: RecordMemory | undefined = undefined
-  releaseRequestBytes: ConnectionContext['releaseRequestBytes'] = undefined
-  partialResponses: ConnectionContext['partialResponses'] = undefined
-  sasl: SaslSession | undefined = undefined
-  pendingProduce: Promise<void> | undefined = undefined
-  pendingDispatch: Promise<boolean> | undefined = undefined
-  readonly #listeners = new Set<() => void>()
-
-  constructor(
-    id: number,
-    listenerName: string,
-    remoteAddress: string,
-    securityProtocol: SecurityProtocol = 'PLAINTEXT',
-  ) {
-    this.id = id
-    this.securityProtocol = securityProtocol
-    this.principal = usesSasl(securityProtocol) ? null : anonymousPrincipal
-    this.listenerName = listenerName
-    this.remoteAddress = remoteAddress
-  }
-
-  onClose(listener: () => void): () => void {
-    this.#listeners.add(listener)
-    return () => this.#listeners.delete(listener)
-  }
-
-  close(): void {
-    if (this.closed) return
-    this.closed = true
-    for (const listener of this.#listeners) listener()
-    this.#listeners.clear()
   }
 }

@@ -21,8 +21,9 @@ import type { ConnectionRules } from '@trimaran/config/connection-rules'
 import { FirstFetchDelayer } from './flow-control/first-fetch-delayer.ts'
 import { DelayedConnections } from './delayed-connections.ts'
 import { FetchReservation, ResponseBudget } from './flow-control/response-budget.ts'
-import { ClosableConnectionContext, KafkaConnection } from './kafka-connection.ts'
-import type { ListenerContext, SendRegions } from './kafka-connection.ts'
+import { ClosableConnectionContext } from './connection-context.ts'
+import { KafkaConnection } from './kafka-connection.ts'
+import type { ListenerContext, SendRegions } from './listener-context.ts'
 import { repeat, systemClock } from '@trimaran/runtime/clock'
 import { eventLoopUtilizationSampler } from '@trimaran/runtime/event-loop'
 import { isLoopback } from '@trimaran/security/origin-checks'
@@ -127,7 +128,6 @@ export class KafkaListener {
         pipelinedCount: 0,
       },
       nowMs,
-      closed: connection => this.#removeConnection(connection),
     }
   }
 
@@ -313,6 +313,7 @@ export class KafkaListener {
       socket,
       context,
       this.#listener,
+      () => this.#removeConnection(connection),
       authentication,
     )
     this.#connections.add(connection)

@@ -1,4 +1,4 @@
-import { apis } from '@trimaran/protocol'
+import { apis, decodeRequestHeader, ProtocolError, requestReader } from '@trimaran/protocol'
 
 /** Returns the API key at the start of the header, or -1 if the frame is too short. */
 export const readApiKey = (frame: Uint8Array): number =>
@@ -13,3 +13,26 @@ export const waitsForEarlierRequests = (
   apiKey: number,
   inFlight: readonly { readonly apiKey: number }[],
 ): boolean => inFlight.length > 0 && (apiKey !== apis.produce.key || inFlight[0]?.apiKey !== apiKey)
+
+const firstFlexibleProduceVersion = 9
+
+/**
+ * Decides what happens to a request that had not started when its connection was reset. Only a
+ * Produce request with acks=0 is handled. The client sends any other again, because it got no
+ * response, and the old copy could then take effect after newer requests.
+ */
+export function actionAfterReset(frame: Uint8Array): 'handle' | 'skip' | 'stop' {
+  const apiKey = readApiKey(frame)
+  // The requests behind a re-authentication may run only if it succeeds.
+  if (apiKey === apis.saslHandshake.key || apiKey === apis.saslAuthenticate.key) return 'stop'
+  if (apiKey !== apis.produce.key) return 'skip'
+  try {
+    const reader = requestReader(frame)
+    const isFlexible = decodeRequestHeader(reader).apiVersion >= firstFlexibleProduceVersion
+    const hasNoTransactionalId = isFlexible ? reader.int8() === 0 : reader.int16() === -1
+    return hasNoTransactionalId && reader.int16() === 0 ? 'handle' : 'skip'
+  } catch (error) {
+    if (!(error instanceof ProtocolError)) throw error
+    return 'stop'
+  }
+}

@@ -73,9 +73,17 @@ export interface ConnectionContext {
   readonly isQuotaExempt?: boolean
   readonly remoteAddress: string
   readonly remotePort?: number | undefined
+  /**
+   * True once no response can be sent. A client that closes its socket in the ordinary way (FIN)
+   * does not set it, because it may still be reading.
+   */
   readonly closed: boolean
-  /** When the request that is being handled arrived, on the node's monotonic clock. */
+  /** Set on a reset. Resolves when the listener starts no more of the connection's requests. */
+  readonly drained?: Promise<void> | undefined
+  /** When the current request became the next to be handled, on the node's monotonic clock. */
   readonly requestSinceMs?: number
+  /** When the listener read the first byte of the current request, on the same clock. */
+  readonly requestArrivedMs?: number | undefined
   /** True if the requests just before this one have used up the connection's time slice. */
   readonly isSliceOver?: boolean
   /**

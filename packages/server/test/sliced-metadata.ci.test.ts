@@ -11,7 +11,7 @@ import {
 } from '@trimaran/protocol'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { loadConfig } from '../../config/src/server-config.ts'
-import { ClosableConnectionContext } from '../../listener/src/kafka-connection.ts'
+import { ClosableConnectionContext } from '../../listener/src/connection-context.ts'
 import { Nodes } from './support/nodes.ts'
 
 const voters = [1, 2, 3]

@@ -6,7 +6,7 @@ import { apis, encodeRequest } from '@trimaran/protocol'
 import { findAllReplicas } from '../../replication/src/replica-changes.ts'
 import { loadConfig } from '../../config/src/server-config.ts'
 import { ClusterIndex } from '../../controller/src/cluster-index.ts'
-import { ClosableConnectionContext } from '../../listener/src/kafka-connection.ts'
+import { ClosableConnectionContext } from '../../listener/src/connection-context.ts'
 import { metadataForLinks } from '../src/node/security/stored-metadata.ts'
 import { Nodes } from './support/nodes.ts'
 

@@ -48,8 +48,9 @@ export class RequestJob implements SlicedJob {
 
   /** A handler that changes state runs to its end, so that it leaves nothing half done. */
   isCancelled(): boolean {
-    // A producer with acks=0 may leave as soon as it has sent its request.
-    if (this.apiKey === apis.produce.key && !this.isDispatched) return false
+    // A producer with acks=0 may leave as soon as it has sent its requests, and the failure of one
+    // Produce request would drop those behind it.
+    if (this.apiKey === apis.produce.key) return false
     return this.client.closed && this.stage !== 'changing'
   }
 

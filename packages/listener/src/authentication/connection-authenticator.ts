@@ -2,7 +2,7 @@ import type { Socket } from 'node:net'
 import { requireBytes } from '@trimaran/common'
 import { FrameReader, FramingError } from '@trimaran/protocol'
 import { CloseConnection, type ConnectionContext } from '@trimaran/protocol/connection'
-import type { ListenerContext } from '../kafka-connection.ts'
+import type { ListenerContext } from '../listener-context.ts'
 import type { PreAuthMemoryPool } from './pre-auth-memory-pool.ts'
 
 /** Approximate per-chunk memory overhead. It matters if an attacker sends one byte at a time. */

@@ -133,7 +133,11 @@ export class SaslListeners {
         onRevoked?.()
       })
     })
-    context.onClose(() => stopWatching())
+    context.onClose(() => {
+      // A revocation also stops the requests that are handled after a reset.
+      if (context.drained === undefined) stopWatching()
+      else void context.drained.then(stopWatching)
+    })
     context.sasl = session
     return {
       pool: this.#pool,

@@ -280,9 +280,8 @@ export class ConnectionBackpressure {
       this.#onBacklogged()
       return false
     }
-    if (this.#inFlightBytes >= requestBytesMax || this.#socket.writableLength >= unreadBytesMax) {
-      return false
-    }
+    if (this.#inFlightBytes >= requestBytesMax) return false
+    if (this.#socket.writableLength >= unreadBytesMax && !this.#socket.destroyed) return false
     if (apiKey === produceKey) return true
     if (isFetch(apiKey) && !this.#mayFetch && this.#mustDelayFirstFetch()) return false
     // Under memory pressure, a client must read its pending responses before it gets more.
@@ -358,9 +357,14 @@ export class ConnectionBackpressure {
     // The response is now counted itself, so shrink the fetch's reservation to zero.
     if (isFetch(request.apiKey)) this.fetchReservation.keep(0)
     this.#inFlightBytes -= request.frameBytes
-    this.#usedRequestBytes -= request.frameBytes
-    this.#completeBytes -= request.frameBytes
-    this.#shared.requests.release(request.frameBytes, request.frameBytes)
+    this.discard(request.frameBytes)
+  }
+
+  /** Releases the memory of a complete frame. `byteCount` includes its size field. */
+  discard(byteCount: number): void {
+    this.#usedRequestBytes -= byteCount
+    this.#completeBytes -= byteCount
+    this.#shared.requests.release(byteCount, byteCount)
   }
 
   /**
