@@ -93,6 +93,47 @@ test('a small commit is stored although its client has left', async () => {
   expect(storedOffsets()).toEqual([7])
 })
 
+/** Returns a client whose request has waited in the listener since `requestArrivedMs`. */
+function clientSince(requestArrivedMs) {
+  const client = cluster.client()
+  Object.assign(client.connection, { requestArrivedMs })
+  return client
+}
+
+test('a large commit keeps the offsets of a later one that overtakes it', async () => {
+  const nowMs = cluster.clock.monotonicMs()
+  cluster.clock.stepsPerSlice = 1
+  const earlier = commit(7, { client: clientSince(nowMs - 1) })
+  await iterate(100)
+  cluster.clock.stepsPerSlice = Infinity
+  const later = commit(8, { partitions: [0] })
+  expect(await codesOf(later)).toEqual([0])
+  expect(await codesOf(earlier)).toEqual(indexes.map(() => 0))
+  const expected = indexes.map(index => (index === 0 ? 8 : 7))
+  expect(storedOffsets()).toEqual(expected)
+  cluster.changePartition(cluster.topic(consumerOffsetsTopic), 0, { leader: 2 })
+  await cluster.clock.run(1000)
+  expect(storedOffsets(2)).toEqual(expected)
+})
+
+test('a small commit that has waited in the listener keeps the offset of a later one', async () => {
+  const client = clientSince(cluster.clock.monotonicMs() - 1)
+  await codesOf(commit(8, { partitions: [0] }))
+  expect(await codesOf(commit(7, { client, partitions: [0] }))).toEqual([0])
+  expect(storedOffsets()).toEqual([8])
+})
+
+test('a commit is rejected if it is too old to be compared with later ones', async () => {
+  const client = clientSince(cluster.clock.monotonicMs() - 1)
+  for (const partition of [0, 1, 2]) {
+    await codesOf(commit(8, { partitions: [partition] }))
+    await cluster.clock.run(61_000)
+  }
+  const codes = await codesOf(commit(7, { client, partitions: [0] }))
+  expect(codes).toEqual([errorCodes.COORDINATOR_NOT_AVAILABLE])
+  expect(storedOffsets()).toEqual([8, 8, 8])
+})
+
 const mirror = { sourceClusterId: 'source', state: 'frozen', revision: 1, details: '' }
 
 test.for([

@@ -322,7 +322,7 @@ export class GroupCoordinator {
         reply({ topics })
         return
       }
-      shard.writeOffsets(group.groupId, prepared, transaction, code =>
+      shard.writeOffsets(request, prepared, transaction, code =>
         reply(
           code === errorCodes.NONE
             ? { topics }

@@ -97,6 +97,8 @@ export interface LeaveGroupResponse {
 }
 
 export interface CommitOffsetsRequest {
+  /** When the request reached this node, on its monotonic clock. Defaults to the write's time. */
+  readonly arrivedMs?: number
   readonly groupId: string
   /**
    * In a consumer group this is the member's epoch. An administrator, or a consumer that uses no

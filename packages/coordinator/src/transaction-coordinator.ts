@@ -116,6 +116,10 @@ export class TransactionCoordinator {
   async endTransaction(request: EndTransactionRequest): Promise<ProducerIdResponse> {
     const shard = this.#shardOf(request.transactionalId)
     if (typeof shard === 'number') return producerIdErrorResponse(shard)
+    // The producer may have retried on another connection and begun its next transaction, which
+    // this request would wrongly end (KAFKA-17754).
+    if (shard.isOvertaken(request))
+      return producerIdErrorResponse(errorCodes.COORDINATOR_NOT_AVAILABLE)
     return shard.serve(
       request,
       (current, context) => decideEnd(current, request, context),

@@ -50,9 +50,10 @@ export const offsetCommit = handler({
 const toCommitRequest = (
   request: Request,
   topics: CommitOffsetsRequest['topics'],
-  { header }: HandlerContext,
+  { header, arrivedMs }: HandlerContext,
 ): CommitOffsetsRequest => ({
   groupId: request.groupId,
+  arrivedMs,
   generationId: request.generationIdOrMemberEpoch,
   memberId: request.memberId,
   groupInstanceId: request.groupInstanceId,

@@ -95,6 +95,7 @@ function commit(
       ...request,
       guard: verification.guard,
       requester: context.connection,
+      arrivedMs: context.arrivedMs,
       supportsMemberEpoch: apiVersion >= firstVersionWithMemberEpochErrors,
       topics,
     }),

@@ -116,6 +116,8 @@ export interface BrokerServices extends AdminServices {
 export interface RequestOrigin {
   readonly connection: ConnectionContext
   readonly header: RequestHeader
+  /** When the request reached this node, on its monotonic clock. */
+  readonly arrivedMs: number
   /** Null if no quota applies to the client. */
   readonly quota: RequestQuota | null
   /** Checks the permissions of the request's sender. */

@@ -75,6 +75,7 @@ interface Exchange<S> {
   readonly entry: Entry<S>
   readonly header: RequestHeader
   readonly job: RequestJob
+  readonly arrivedMs: number
   readonly startMs: number
   readonly requestBytes: number
   /** The connection's `pendingDispatch` when this request arrived. */
@@ -145,6 +146,7 @@ export class Dispatcher<S extends AdminServices> {
         entry,
         header,
         job,
+        arrivedMs: connection.requestArrivedMs ?? startMs,
         startMs,
         requestBytes,
         earlier: connection.pendingDispatch,
@@ -211,7 +213,7 @@ export class Dispatcher<S extends AdminServices> {
     job.stage = 'authorizing'
     const caller = this.#accessControl.callerOf(connection, job.name, header)
     exchange.quota = this.quotas.forRequest(connection, header)
-    const context = createContext(this.#services, connection, header, caller, exchange.quota)
+    const context = createContext(this.#services, exchange, caller)
     const restricted =
       caller === unrestricted ? null : yield* authorize(entry.handler, request, context)
     const isRead = readOnlyApiKeys.has(job.apiKey) || logReadApiKeys.has(job.apiKey)
@@ -389,15 +391,14 @@ type Parsed<S> =
 /** Creates a request's handler context. The services are its prototype, so they are not copied. */
 function createContext<S extends AdminServices>(
   services: S,
-  connection: ConnectionContext,
-  header: RequestHeader,
+  { job, header, arrivedMs, quota }: Exchange<S>,
   caller: Caller,
-  quota: RequestQuota | null,
 ): S & RequestOrigin {
   const context = Object.create(services) as S & {
     -readonly [K in keyof RequestOrigin]: RequestOrigin[K]
   }
-  context.connection = connection
+  context.connection = job.client
+  context.arrivedMs = arrivedMs
   context.header = header
   context.caller = caller
   context.quota = quota

@@ -76,8 +76,8 @@ function* commitInSteps(commit: Commit, pace: Pace, context: HandlerContext): St
     if (pace.endsStep()) yield
   }
   const write = yield* context.groups.prepareCommit(commit.toRequest(offsets), pace)
-  // Between the steps, the client may have reconnected and committed newer offsets, which these
-  // must not overwrite.
+  // The client got no response, so it may have deleted the offsets since. Its newer commits are
+  // protected by the coordinator, however the connection has ended.
   if (pace.isWide && context.connection.closed)
     return Promise.resolve(
       respond(topics, topicImages, pace, () => errorCodes.COORDINATOR_NOT_AVAILABLE),

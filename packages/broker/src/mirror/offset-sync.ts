@@ -41,6 +41,7 @@ async function commitOffsets(
 ): Promise<number> {
   const preparing = context.groups.prepareCommit({
     groupId,
+    arrivedMs: context.arrivedMs,
     generationId: -1,
     memberId: '',
     groupInstanceId: null,

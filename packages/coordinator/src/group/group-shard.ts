@@ -12,10 +12,11 @@ import { type GroupConfig, pendingAppendsMax, pendingOffsetsMax } from '../confi
 import { DecisionExecutor } from '../modern/decision-executor.ts'
 import type { DeletedTopic } from '../modern/group-type.ts'
 import { groupTypeByName } from '../modern/group-types.ts'
-import type { TransactionalCommitRequest } from '../requests.ts'
+import type { CommitOffsetsRequest, TransactionalCommitRequest } from '../requests.ts'
 import type { OffsetsLog } from '../shard/coordinator-log.ts'
 import { Shard } from '../shard/shard.ts'
 import type { ShardContext } from '../shard/shards.ts'
+import { CommitOrder } from './commit-order.ts'
 import { ClassicGroup } from './group.ts'
 import type { ClassicGroupContext } from './context.ts'
 import { offsetDeletionJob } from '../offset-deletions.ts'
@@ -60,6 +61,7 @@ export class GroupShard extends Shard<GroupRecord, ClassicGroup> implements Clas
   readonly stored: StoredGroups
   readonly decisionExecutor: DecisionExecutor
   readonly #log: OffsetsLog
+  readonly #commitOrder = new CommitOrder()
   readonly #retentionTimer = new Timer(() =>
     this.scheduler.start(offsetExpiryJob, this.#expireOffsets()),
   )
@@ -152,8 +154,11 @@ export class GroupShard extends Shard<GroupRecord, ClassicGroup> implements Clas
    * once.
    */
   writeOffsets(
-    groupId: string,
-    { records, batch }: PreparedCommit,
+    {
+      groupId,
+      arrivedMs = this.monotonicMs(),
+    }: Pick<CommitOffsetsRequest, 'groupId' | 'arrivedMs'>,
+    prepared: PreparedCommit,
     transaction: TransactionalCommitRequest | undefined,
     onComplete: (errorCode: number) => void,
   ): void {
@@ -162,6 +167,23 @@ export class GroupShard extends Shard<GroupRecord, ClassicGroup> implements Clas
       onComplete(errorCodes.COORDINATOR_NOT_AVAILABLE)
       return
     }
+    // The hidden group's offsets are versions, which order its commits themselves.
+    if (groupId === this.config.hiddenGroupId)
+      return this.#appendOffsets(groupId, prepared, transaction, onComplete)
+    this.#commitOrder.write(
+      { groupId, arrivedMs, isTransactional: transaction !== undefined },
+      prepared,
+      (offsets, onAppended) => this.#appendOffsets(groupId, offsets, transaction, onAppended),
+      onComplete,
+    )
+  }
+
+  #appendOffsets(
+    groupId: string,
+    { records, batch }: Pick<PreparedCommit, 'records' | 'batch'>,
+    transaction: TransactionalCommitRequest | undefined,
+    onComplete: (errorCode: number) => void,
+  ): void {
     this.writeConcurrently(groupId, {
       start: () => this.#log.append(this.partition, this.leaderEpoch, batch, transaction?.guard),
       replay: () => {

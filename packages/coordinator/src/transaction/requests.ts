@@ -20,7 +20,7 @@ export interface TransactionRequest extends ProducerIdAndEpoch {
    * A request is dropped if its connection closes while it is queued, because the client has
    * abandoned it.
    */
-  readonly connection?: { readonly closed: boolean }
+  readonly connection?: { readonly closed: boolean; readonly requestArrivedMs?: number | undefined }
 }
 
 /** The producer ID and epoch are the producer's previous ones (KIP-360), or both −1. */

@@ -1,5 +1,6 @@
 import { Timer } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
+import { RecentArrivals } from '../shard/recent-arrivals.ts'
 import { Shard } from '../shard/shard.ts'
 import type { ShardContext } from '../shard/shards.ts'
 import { TransactionStateMachine } from './transaction-state-machine.ts'
@@ -24,6 +25,8 @@ export class TransactionShard extends Shard<TransactionRecord, TransactionStateM
   readonly options: TransactionCoordinatorOptions
   readonly stored: StoredTransactions
   readonly #expiryTimer = new Timer(() => this.#expire(this.stored.byId.entries()))
+  /** When the latest request of each ID's producer arrived. */
+  readonly #arrivals = new RecentArrivals<number>()
   #pendingCount = 0
   #wasFull = false
 
@@ -55,6 +58,11 @@ export class TransactionShard extends Shard<TransactionRecord, TransactionStateM
     if (this.#pendingCount >= pendingRequestsMax)
       return Promise.resolve(errorResponse(errorCodes.COORDINATOR_NOT_AVAILABLE))
     this.#pendingCount++
+    const arrivedMs = connection?.requestArrivedMs
+    if (arrivedMs !== undefined && this.stored.byId.has(transactionalId)) {
+      const latestMs = Math.max(arrivedMs, this.#arrivals.get(transactionalId) ?? arrivedMs)
+      this.#arrivals.set(transactionalId, latestMs, arrivedMs)
+    }
     const { promise, resolve } = Promise.withResolvers<R>()
     const reply = (response: R) => {
       this.#pendingCount--
@@ -66,6 +74,16 @@ export class TransactionShard extends Shard<TransactionRecord, TransactionStateM
     if (stateMachine !== undefined) stateMachine.submit(request)
     else this.enqueue(transactionalId, { run: created => created.submit(request), reject })
     return promise
+  }
+
+  /** Returns whether a request for the same ID that arrived later may have been served already. */
+  isOvertaken({ transactionalId, connection }: TransactionRequest): boolean {
+    const arrivedMs = connection?.requestArrivedMs
+    if (arrivedMs === undefined) return false
+    const latestMs = this.#arrivals.get(transactionalId)
+    return latestMs === undefined
+      ? this.#arrivals.hasForgottenAfter(arrivedMs)
+      : latestMs > arrivedMs
   }
 
   /**

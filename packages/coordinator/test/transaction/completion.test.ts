@@ -100,6 +100,20 @@ test('an EndTxn whose connection closes while it waits does not end the next tra
   expect(world.state).toBe('Ongoing')
 })
 
+test('an EndTxn that later requests have overtaken does not end the next transaction', async () => {
+  const { world, producer } = await ongoing()
+  const arrivedAt = requestArrivedMs => ({
+    transactionVersion: 0,
+    connection: { closed: false, requestArrivedMs },
+  })
+  expect((await world.end(producer, arrivedAt(2))).errorCode).toBe(NONE)
+  await world.clock.run(5)
+  expect(await world.add(producer, [0], arrivedAt(3))).toEqual([NONE])
+  const late = await world.end(producer, arrivedAt(1))
+  expect([world.state, late.errorCode]).toEqual(['Ongoing', errorCodes.COORDINATOR_NOT_AVAILABLE])
+  expect((await world.end(producer, arrivedAt(4))).errorCode).toBe(NONE)
+})
+
 test('an EndTxn that comes again during the next transaction does not commit it (B31)', async () => {
   const { world, producer } = await ongoing()
   await world.add(await world.end(producer), [0])
