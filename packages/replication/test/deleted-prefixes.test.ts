@@ -244,3 +244,18 @@ test('a compacted log is replicated again from a replica with more', async () =>
   expect(cluster.replica(1)).toMatchObject({ logStartOffset: 0, logEndOffset: 4 })
   expect([straysOf(cluster), warningsOf(cluster)]).toMatchObject([[{ reason: 'outdated' }], []])
 })
+
+test('a leader names no successor that it has just had recorded as incomplete (P29)', async () => {
+  const cluster = await append(await startedCluster(), 4)
+  await disconnect(cluster, 2)
+  cluster.commit({ kind: 'partitionChange', topicId, partition: 0, isr: [1, 3] })
+  cluster.tamper = () => new Promise(() => {})
+  // The leader has the controller's response, but not yet the metadata that lists follower 3.
+  cluster.node(1).held = []
+  await cluster.appendWithin(500, 1, { acks: 1, timeoutMs: 10_000 })
+  cluster.log(1).incrementLogStartOffset(2)
+  cluster.node(1).logs.missingPrefixes.setIntentionallyDeletedBelow(cluster.log(1), 0)
+  await cluster.appendWithin(500, 1, { acks: 1, timeoutMs: 10_000 })
+  const [partition] = cluster.controller.image.topicsById.get(topicId).partitions
+  expect(partition).toMatchObject({ leader: 1, incompleteReplicas: [3] })
+})

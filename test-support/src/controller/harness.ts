@@ -224,7 +224,7 @@ export class TestCluster {
       metadataOffset: this.image.endOffset,
       wantFence: false,
       wantShutDown: false,
-      handoverReports: [],
+      handoverReports: null,
       ...change,
     })
   }
@@ -314,6 +314,7 @@ export class TestCluster {
       readonly recovering?: boolean
       readonly number?: number
       readonly successor?: number
+      readonly incomplete?: readonly number[]
       readonly shrinkReason?: IsrShrinkReason
     } = {},
   ): Promise<string> {
@@ -334,6 +335,7 @@ export class TestCluster {
           })),
           recovering: change.recovering ?? false,
           successor: change.successor ?? null,
+          incomplete: change.incomplete ? { replicas: change.incomplete } : null,
           shrinkReason: change.shrinkReason ?? null,
         },
       ],

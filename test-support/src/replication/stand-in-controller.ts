@@ -224,6 +224,7 @@ export class StandInController implements ControllerChannel {
             topicId: requested.topicId,
             partition: requested.partition,
             isr,
+            ...(requested.incomplete && { incompleteReplicas: requested.incomplete.replicas }),
           },
         ])
         const now = this.image.topicsById.get(requested.topicId)?.partitions[requested.partition]

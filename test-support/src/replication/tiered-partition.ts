@@ -11,6 +11,7 @@ import {
 } from '../../../packages/tiering/src/format/manifest.ts'
 import { vi } from 'vitest'
 import { TestCluster } from '../broker/test-cluster.ts'
+import { watch } from './replica-cluster.ts'
 
 export const unavailable = () => Promise.reject(new ObjectStoreError('unavailable', 'no route'))
 
@@ -106,9 +107,12 @@ class TieredPartition {
 
   async #append(batch, name = this.name) {
     const partitions = [{ ...name, batch, header: readBatchHeader(batch, 0) }]
-    const results = this.manager.produces.append({ acks: 1, timeoutMs: 100, partitions })
-    await this.run(10)
-    return (await results)[0]
+    const results = this.manager.produces.append({ acks: 1, timeoutMs: 1_000, partitions })
+    const response = watch(results)
+    // An unreachable in-sync follower delays the response until it is recorded as incomplete.
+    do await this.run(10)
+    while (response.value === undefined)
+    return response.value[0]
   }
 
   /** Appends one record, in a batch of 170 bytes. */

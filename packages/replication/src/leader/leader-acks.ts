@@ -13,6 +13,8 @@ export type LeaderAcksServices = Services<'clock' | 'config' | 'emit' | 'links' 
  * not lagged for this long. Otherwise every record would cost two quorum writes.
  */
 const slowEpisodeEndMs = 10_000
+/** To complete a reassignment, acks=1 waits for a slow successor whose lag is at most this. */
+const successorLagMaxMs = 2_000
 
 /**
  * Decides when a produce with acks=1 is acknowledged. A replica that the metadata allows to be
@@ -80,19 +82,21 @@ export class LeaderAcks {
     let endOffset = partition.durableEndOffset
     if (!this.appliesTo(partition)) return endOffset
     for (const replica of leader.followerProgress) {
-      if (replica.logEndOffset < endOffset && this.#isAwaited(leader, replica))
+      if (replica.logEndOffset < endOffset && this.#isAwaited(partition, leader, replica))
         endOffset = replica.logEndOffset
     }
     return Math.max(endOffset, leader.highWatermark)
   }
 
-  #isAwaited(leader: LeaderState, replica: ReplicaProgress): boolean {
+  #isAwaited(partition: Partition, leader: LeaderState, replica: ReplicaProgress): boolean {
     if (!leader.isInMaximalIsr(replica.brokerId)) {
       if (replica.isElectable && !replica.isRecordedIncomplete) return true
       // Under load it would otherwise never have every acknowledged record, and so never join.
       return leader.isAboutToJoin(replica, this.#context.clock.monotonicMs())
     }
     if (!replica.isRecordedIncomplete || !this.#isLagging(leader, replica)) return true
+    const lagMs = this.#context.clock.monotonicMs() - replica.lastCaughtUpMs
+    if (lagMs <= successorLagMaxMs && blocksReassignment(partition, replica)) return true
     // A damaged leader may need any follower as its successor, and a stopping one needs only one.
     return leader.isDraining || (this.#isStopping && !hasCompleteInSyncFollower(leader))
   }
@@ -146,8 +150,12 @@ export class LeaderAcks {
     if (this.#delaysProduce(partition, leader, replica)) return true
     if (!replica.isRecordedIncomplete) return false
     if (!isInSync || !leader.hasAcknowledgedRecords(replica)) return true
-    if (this.#isDraining(leader) || !this.#lags.isSlow(partition, replica.brokerId)) return false
-    return this.#context.clock.monotonicMs() - replica.laggedMs < slowEpisodeEndMs
+    if (this.#isDraining(leader) || blocksReassignment(partition, replica)) return false
+    const nowMs = this.#context.clock.monotonicMs()
+    // Only the entry keeps a follower with this much lag in an ISR that needs it.
+    if (!leader.isCaughtUp(replica, nowMs)) return true
+    const isSlow = this.#lags.isSlow(partition, replica.brokerId)
+    return isSlow && nowMs - replica.laggedMs < slowEpisodeEndMs
   }
 
   /** True if a produce waits, and should go on without this follower. */
@@ -179,3 +187,16 @@ const hasCompleteInSyncFollower = (leader: LeaderState): boolean =>
   leader.followerProgress.some(
     each => leader.isInMaximalIsr(each.brokerId) && !each.isRecordedIncomplete,
   )
+
+/**
+ * True if a reassignment that removes the leader lacks only a complete successor, and this follower
+ * could be one. It would otherwise stay incomplete for as long as records arrive.
+ */
+function blocksReassignment({ image }: Partition, { brokerId }: ReplicaProgress): boolean {
+  const { leader, replicas, removingReplicas, isr } = image
+  return (
+    removingReplicas.includes(leader) &&
+    !removingReplicas.includes(brokerId) &&
+    replicas.every(id => removingReplicas.includes(id) || isr.includes(id))
+  )
+}

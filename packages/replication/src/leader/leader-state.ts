@@ -393,7 +393,7 @@ export class LeaderState {
       .map(brokerId => this.#progressOf(brokerId) ?? newProgress(brokerId, isr, nowMs))
   }
 
-  #isCaughtUp(replica: ReplicaProgress, nowMs: number): boolean {
+  isCaughtUp(replica: ReplicaProgress, nowMs: number): boolean {
     return (
       replica.logEndOffset === this.#logEndOffset ||
       nowMs - replica.lastCaughtUpMs <= this.#context.lagTimeMaxMs
@@ -406,7 +406,7 @@ export class LeaderState {
     const removing = new Set<BrokerId>()
     for (const brokerId of this.#state.isr) {
       const replica = this.#progressOf(brokerId)
-      if (replica && !this.#isCaughtUp(replica, nowMs)) removing.add(brokerId)
+      if (replica && !this.isCaughtUp(replica, nowMs)) removing.add(brokerId)
     }
     this.#keepSlowReplicas(removing, nowMs)
     this.#addFullDiskReplicas(removing)

@@ -202,6 +202,8 @@ export class DeletedPrefixes {
     const successor = this.#chooseSuccessor(partition, leading)
     // A follower that has not fetched yet may not have the older records either.
     if (successor === undefined || successor.logEndOffset < 0) return null
+    // The controller trusts a named successor, so the list must be that of the plan's epoch.
+    if (partition.image.partitionEpoch < leading.partitionEpoch) return null
     if (leading.incompleteFollowers.includes(successor.brokerId)) return null
     return leaderRemovalPlan(leading, successor.brokerId)
   }
