@@ -92,14 +92,8 @@ test('a preferred replica that is not in sync is left alone', async () => {
 })
 
 test('lagging preferred leaders do not starve the rebalance of other partitions', async () => {
-  const isLagging = ({ partition }) => partition < 1_000
-  const prepareHandover = async (_, { partitions }) => ({
-    partitions: partitions
-      .filter(each => !isLagging(each))
-      .map(each => ({ ...each, incompleteFollowers: [] })),
-  })
   const rebalance = { autoLeaderRebalanceEnable: true, leaderImbalanceCheckIntervalMs: 2_000 }
-  const cluster = await TestCluster.of([1, 2], { config: { ...rebalance, prepareHandover } })
+  const cluster = await TestCluster.of([1, 2], { config: rebalance })
   const indexes = [...Array(1_100).keys()]
   await cluster.topic(
     'orders',
@@ -108,11 +102,10 @@ test('lagging preferred leaders do not starve the rebalance of other partitions'
   await cluster.request('alterPartitionReassignments', {
     partitions: indexes.map(partition => ({ topic: 'orders', partition, replicas: [1, 2] })),
   })
-  await cluster.beat(2)
+  for (const number of indexes.slice(0, 1_000))
+    await cluster.alterIsr('orders', [2, 1], { number, incomplete: [1] })
   for (let round = 0; round < 2; round++) {
     cluster.clock.advance(2_000)
-    await new Promise(resolve => setImmediate(resolve))
-    cluster.clock.advance(0)
     cluster.commit()
   }
   const { partitions } = cluster.image.topicsByName.get('orders')

@@ -1,4 +1,3 @@
-import { handoverTimeouts } from '@trimaran/metadata'
 import { TestCluster } from '@trimaran/test-support/controller/harness'
 import { expect, test } from 'vitest'
 import { recordsPerEntryMax } from '../src/cluster.ts'
@@ -88,22 +87,13 @@ test('a broker is not fenced while its heartbeat waits behind a long operation',
   expect(statesOf(cluster)).toEqual(['1/1'])
 })
 
-test.each([
-  [0, '2/2'],
-  [handoverTimeouts.requestTimeoutMs + 1, '1/1,2'],
-])('handover reports that are queued for %i ms lead to %s (P29)', async (waitMs, state) => {
-  const prepareHandover = async (_, { partitions }) => ({
-    partitions: partitions.map(each => ({ ...each, incompleteFollowers: [] })),
-  })
-  const cluster = await slicedCluster({ prepareHandover })
-  await cluster.beat(1)
+test('a queued leader change sees the replicas that were recorded before it (P29)', async () => {
+  const cluster = await slicedCluster()
+  void cluster.topic('other', [[2]])
+  void cluster.alterIsr('orders', [1, 2], { number: partitionCount - 1, incomplete: [2] })
   void cluster.request('unregisterBroker', { brokerId: 1 })
   run(cluster)
-  void cluster.topic('other', [[2]])
-  await new Promise(resolve => setImmediate(resolve))
-  cluster.clock.nowMs += waitMs
-  run(cluster)
-  expect(statesOf(cluster)).toEqual([state])
+  expect(statesOf(cluster)).toEqual(['1/1,2'])
 })
 
 /** Sends a request that takes about `stepCount` steps and changes nothing. */

@@ -2,10 +2,12 @@ import { AssertionError, runToCompletion } from '@trimaran/common'
 import {
   emptyImage,
   encodeRecords,
+  isRestorable,
   type LocalChanges,
   type LocalPartition,
   MetadataLoader,
   type MetadataRecord,
+  snapshotRecords,
   type Transition,
 } from '@trimaran/metadata'
 import {
@@ -32,7 +34,14 @@ const richCluster: readonly MetadataRecord[] = [
   ...ordersOnThreeBrokers,
   { kind: 'brokerChange', brokerId: 2, brokerEpoch: 2, fenced: null, inControlledShutdown: false },
   { kind: 'topic', topicId: payments, name: 'payments' },
-  partition(payments, 0, { isr: [2], elr: [1, 3], leader: 2, leaderEpoch: 4, recovering: true }),
+  partition(payments, 0, {
+    isr: [2],
+    elr: [1, 3],
+    incompleteReplicas: [3],
+    leader: 2,
+    leaderEpoch: 4,
+    recovering: true,
+  }),
   config('topic:payments', 'z', '1'),
   config('topic:payments', 'a', ''),
   config('broker:', 'a', '2'),
@@ -45,10 +54,18 @@ test('a snapshot brings back the image it was made of, byte for byte', () => {
   const image = imageOf(richCluster)
   const loaded = decodeSnapshot(encodeSnapshot(image), 10)
   expect(plainImage(loaded)).toEqual(plainImage(image))
+  expect(loaded.topicsById.get(payments)?.partitions[0]?.incompleteReplicas).toEqual([3])
   expect(encodeSnapshot(loaded)).toEqual(encodeSnapshot(image))
   expect(encodeSnapshot(decodeSnapshot(encodeSnapshot(emptyImage), 0))).toEqual(
     encodeSnapshot(emptyImage),
   )
+})
+
+test('a restore takes no partition state, such as incomplete replicas, from a snapshot', () => {
+  const records = [...snapshotRecords(imageOf(richCluster))]
+  expect(records.filter(record => 'incompleteReplicas' in record).map(isRestorable)).toEqual([
+    false,
+  ])
 })
 
 test('equal images give equal snapshots, however they came to be', () => {

@@ -30,6 +30,7 @@ const everyRecord: readonly MetadataRecord[] = [
     removingReplicas: [1],
     elr: [1],
     lastKnownElr: [2],
+    incompleteReplicas: [2],
   }),
   change,
   { ...change, leader: -1 },
@@ -43,6 +44,8 @@ const everyRecord: readonly MetadataRecord[] = [
     elr: [],
     lastKnownElr: [1],
   },
+  { ...change, incompleteReplicas: [2] },
+  { ...change, incompleteReplicas: [] },
   {
     kind: 'config',
     resourceType: 'topic',

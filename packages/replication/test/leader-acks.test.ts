@@ -231,8 +231,8 @@ describe('a slow follower that the ISR needs', () => {
     const cluster = await outrunFollower([1, 3])
     await trickle(cluster, 20, 50)
     stall(cluster, 3)
-    await trickle(cluster, 20, 1_000)
-    expect(imageOf(cluster).isr).toEqual([1])
+    await trickle(cluster, 60, 1_000)
+    expect(requested(cluster).map(({ newIsr }) => newIsr.length)).toContain(1)
   })
 })
 

@@ -20,8 +20,8 @@ const removalOfTopic = ({ controller }: Cluster): MetadataRecord[] => [
 
 // Produce
 
-test('acks all gets a response when the in-sync replicas have it, acks 1 immediately', async () => {
-  const cluster = await startedCluster()
+test('acks all waits for the in-sync replicas, even if acks 1 is set not to', async () => {
+  const cluster = await startedCluster({ ...replicaConfig(), acksOneWaitsForFollowers: false })
   const all = watch(cluster.append(1))
   const one = watch(cluster.append(1, { acks: 1 }))
   await Promise.resolve()
@@ -113,9 +113,7 @@ test('a leader that is elected again in a newer epoch does not acknowledge what 
 
 test('a coordinator that was deposed meanwhile does not append in the next epoch', async () => {
   const cluster = await startedCluster()
-  expect(await cluster.append(1, { leaderEpoch: 0, acks: 1 })).toMatchObject({
-    errorCode: errorCodes.NONE,
-  })
+  expect(await cluster.appendWithin(10, 1, { leaderEpoch: 0, acks: 1 })).toBe(errorCodes.NONE)
   cluster.elect(1)
   expect(await cluster.append(1, { leaderEpoch: 0 })).toMatchObject({
     errorCode: errorCodes.NOT_LEADER_OR_FOLLOWER,

@@ -112,7 +112,7 @@ test('the controller scope admits no RPC that reads or writes partitions, in eit
   const [a, b] = [await node(1, certificateAndPassword), await node(2, certificateOnly)]
   await connect(b, a)
   const names = Object.keys(calls)
-  const allowed = [...Object.keys(controllerCalls), 'prepareHandover', 'awaitMetadata']
+  const allowed = [...Object.keys(controllerCalls), 'awaitMetadata']
   const received = async (kind: string) => {
     a.frames.length = 0
     for (const call of names) expect(b.links.send(1, frameOfCall(call, kind))).toBe(true)
