@@ -181,9 +181,10 @@ describe('withdrawing the entry (P29)', () => {
     await trickle(cluster, 100, 30)
     expect(recorded(cluster)).toEqual([3])
     cluster.commit({ ...change, removingReplicas: [1, 2] })
+    // The real controller completes the reassignment with the withdrawal, so this one stops there.
+    cluster.controller.failure = new ClusterError('NOT_CONTROLLER', 'no quorum')
     await trickle(cluster, 50, 30)
-    // The real controller completes the reassignment with the first withdrawal.
-    expect(requested(cluster).map(each => each.incomplete?.replicas)).toContainEqual([])
+    expect(requested(cluster).at(-1).incomplete).toEqual({ replicas: [] })
   })
 
   test('a reassignment to a hung follower does not block acks=1', async () => {

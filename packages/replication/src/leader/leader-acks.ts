@@ -146,11 +146,13 @@ export class LeaderAcks {
 
   #shouldBeRecorded(partition: Partition, leader: LeaderState, replica: ReplicaProgress): boolean {
     const isInSync = leader.isInMaximalIsr(replica.brokerId)
+    if (replica.isRecordedIncomplete && isInSync && blocksReassignment(partition, replica))
+      return !leader.hasAcknowledgedRecords(replica)
     // This also keeps an entry, which the next review would otherwise have to propose again.
     if (this.#delaysProduce(partition, leader, replica)) return true
     if (!replica.isRecordedIncomplete) return false
     if (!isInSync || !leader.hasAcknowledgedRecords(replica)) return true
-    if (this.#isDraining(leader) || blocksReassignment(partition, replica)) return false
+    if (this.#isDraining(leader)) return false
     const nowMs = this.#context.clock.monotonicMs()
     // Only the entry keeps a follower with this much lag in an ISR that needs it.
     if (!leader.isCaughtUp(replica, nowMs)) return true
