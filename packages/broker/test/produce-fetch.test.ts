@@ -276,7 +276,9 @@ test('records of a compacted topic need keys, and the faulty ones are listed fro
   const response = await client.call(apis.produce, 8, produceOf(batchOf(['a', 'b'])))
   expect(firstProduced(response)?.errorCode).toBe(errorCodes.INVALID_RECORD)
   expect(firstProduced(response)?.recordErrors.map(error => error.batchIndex)).toEqual([0, 1])
-  const keyed = await client.call(apis.produce, 8, produceOf(batchOf(['a'], { key: 'k' })))
+  const keyed = await calledInTime(
+    client.call(apis.produce, 8, produceOf(batchOf(['a'], { key: 'k' }))),
+  )
   expect(firstProduced(keyed)?.errorCode).toBe(errorCodes.NONE)
 })
 
@@ -289,8 +291,9 @@ test('timestamps out of bounds are rejected', async () => {
 
 test('a LogAppendTime topic returns the append time', async () => {
   cluster.setTopicConfig('orders', 'message.timestamp.type', 'LogAppendTime')
-  const response = await produce(batchOf(['a']))
-  expect(firstProduced(response)?.logAppendTimeMs).toBe(cluster.clock.wallMs())
+  const appendTimeMs = cluster.clock.wallMs()
+  const response = await calledInTime(produce(batchOf(['a'])))
+  expect(firstProduced(response)?.logAppendTimeMs).toBe(appendTimeMs)
 })
 
 test('compression.type of the topic decides what is stored', async () => {
@@ -310,7 +313,7 @@ test('compression.type of the topic decides what is stored', async () => {
 
 test('a retry from an idempotent producer gets the original offset', async () => {
   const batch = () => batchOf(['a'], { producerId: 9, producerEpoch: 0, baseSequence: 0 })
-  const first = await produce(batch())
+  const first = await calledInTime(produce(batch()))
   const again = await produce(batch())
   expect([firstProduced(first)?.baseOffset, firstProduced(again)?.baseOffset]).toEqual([0, 0])
   const gap = await produce(batchOf(['b'], { producerId: 9, producerEpoch: 0, baseSequence: 5 }))
@@ -319,7 +322,7 @@ test('a retry from an idempotent producer gets the original offset', async () =>
 
 test('every replica describes each of its producers once', async () => {
   for (const baseSequence of [0, 1])
-    await produce(batchOf(['a'], { producerId: 9, producerEpoch: 2, baseSequence }))
+    await calledInTime(produce(batchOf(['a'], { producerId: 9, producerEpoch: 2, baseSequence })))
   const request = { topics: [{ name: 'orders', partitionIndexes: [0, 0, 7] }] }
   const { topics } = await client.call(apis.describeProducers, 0, request)
   expect(topics[0]?.partitions).toMatchObject([
@@ -538,7 +541,7 @@ test('histograms record batch sizes, response sizes and replication time', async
   cluster.unreachable.clear()
   await cluster.clock.run(5000)
   await response
-  await produce(batchOf(['d']), { acks: 1 })
+  await calledInTime(produce(batchOf(['d']), { acks: 1 }))
   await cluster.clock.run(1000)
   const fetched = await calledInTime(consume())
   const { replication, consumerFetchBytes, registry } = cluster.broker(1).metrics
@@ -546,7 +549,7 @@ test('histograms record batch sizes, response sizes and replication time', async
   expect([batchBytes.count, batchRecords.count, appendTime.count]).toEqual([2, 2, 2])
   expect(batchRecords.sum).toBe(4)
   expect(batchBytes.sum).toBe(batch.length + batchOf(['d']).length)
-  // Only the produce with acks=all has waited for followers.
+  // Only a produce with acks=all counts toward the replication time.
   expect(replicationTime.count).toBe(1)
   expect(replicationTime.sum).toBeGreaterThan(400)
   expect(replicationTime.sum).toBeLessThan(3000)
