@@ -380,7 +380,7 @@ function explainFinding(
     const rejection = findLinkRejection(cluster, node)
     return rejection === null ? [] : [{ node, ...rejection }]
   })
-  if (rejections.length === 0) return rootCauseText(finding, symptoms, history)
+  if (rejections.length === 0) return rootCauseText(finding, symptoms, cluster)
   const isExplained = (event: HistoryEvent): boolean =>
     event.kind === 'node.away' && rejections.some(({ node }) => node === affectedNodeOf(event))
   const others = symptoms.filter(({ id }) => !history.chainOf(id).some(isExplained))
@@ -392,7 +392,7 @@ function explainFinding(
         `Node ${reportedBy} reports: "${displayName(reason, reasonLengthMax)}".`,
     )
   const why = rejections.length === downNodes.length ? null : (finding.why ?? null)
-  return [...texts, rootCauseText({ ...finding, why }, others, history) ?? []].flat().join(' ')
+  return [...texts, rootCauseText({ ...finding, why }, others, cluster) ?? []].flat().join(' ')
 }
 
 /**
@@ -402,7 +402,7 @@ function explainFinding(
 function rootCauseText(
   finding: Finding,
   symptoms: readonly HistoryEvent[],
-  history: EventHistory,
+  { history, downNodes }: ClusterState,
 ): string | null {
   const causes = new Map<EventId, string>()
   for (const symptom of symptoms) {
@@ -427,7 +427,9 @@ function rootCauseText(
     const text = root.by === null || detail === null ? sentence : `${sentence} ${detail}`
     const nodeOutage = chain[outageIndex]
     const recoveryText =
-      nodeOutage?.kind === 'node.away' && nodeOutage.facts.backTime !== null
+      nodeOutage?.kind === 'node.away' &&
+      nodeOutage.facts.backTime !== null &&
+      !downNodes.includes(affectedNodeOf(nodeOutage))
         ? ` Node ${affectedNodeOf(nodeOutage)} has since returned.`
         : ''
     if (nodeOutage !== undefined && outageIndex > rootIndex) {

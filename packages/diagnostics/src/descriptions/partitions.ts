@@ -236,7 +236,7 @@ export const partitionDescribers: Describers<
     sentence: `Node ${affectedNodeOf(event)} is in sync, but replicates slowly from node ${event.node}`,
     detail: `${formatDuration(event.facts.waitMs)} per record`,
     severity: 'warn',
-    rule: 'Writes with acks=1 do not wait for a slow follower, so they are lost if it is elected before it has them. Writes with acks=all do wait.',
+    rule: 'Writes with acks=1 do not wait for a slow follower, so it cannot be elected until it has caught up. Writes with acks=all do wait.',
   }),
   'replica.recovered': event => ({
     sentence: `Node ${affectedNodeOf(event)} keeps up with node ${event.node} again`,

@@ -148,7 +148,7 @@ export const recordsLost: HealthRule = (cluster, remedies) => {
       ...heading,
       sentence: `${formatPartitions(mergeEvents(all).about.topics)} ${lossText} acknowledged with acks=1.`,
       symptoms: all.toReversed(),
-      note: 'The leader was replaced before it had replicated them. acks=all prevents this.',
+      note: 'The new leader had not replicated them. acks=all prevents this.',
       remedies: [
         {
           text: 'If the previous leader still has them, it keeps them in a stray directory for up to a week. Preview a restore.',

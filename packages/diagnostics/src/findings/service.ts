@@ -94,7 +94,7 @@ export const noQuorum: HealthRule = (cluster, remedies) => {
     snapshot &&
     partitionCount(partitionsWhere(snapshot, ({ isr }) => isr.some(id => downNodes.includes(id))))
   const writes = blockedCount
-    ? `Writes with acks=all fail on ${pluralize(blockedCount, 'partition')}. `
+    ? `Writes with acks=all, and by default with acks=1, fail on ${pluralize(blockedCount, 'partition')}. `
     : ''
   const symptoms = nodeConditionEvents(cluster, 'nodeDown', downVoters)
   return {
