@@ -44,6 +44,10 @@ test.each([
 test.each([
   ['a leader of 0.7.0 was replaced earlier', { first: unknown }],
   ['a leader of 0.7.0 went offline', { outage: unknown }],
+  [
+    'the leader crashed, and may have been restored from a backup',
+    { outage: { reason: 'restarted' } },
+  ],
   ['the logs were compared', { last: { ...unknown, rule: 'compared' } }],
   ['the leader skipped its followers', { last: { from: [3], acksOne: 'unprotected' } }],
 ])('a tail is in doubt if %s', (_, scenario) => {

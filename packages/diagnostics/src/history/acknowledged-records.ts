@@ -2,9 +2,15 @@
 import { sharesPartition } from './causes.ts'
 import type { HistoryEvent } from './node-outages.ts'
 
-/** True for a leader change that is not recorded as having kept every acknowledged record. */
+/**
+ * True for a leader change that is not recorded as having kept every acknowledged record. The
+ * record describes the replicas before an outage, so it proves nothing about a leader that returns
+ * from a crash: its disk may have been rolled back.
+ */
 export const mayDropAcknowledgedRecords = ({ kind, facts }: HistoryEvent): boolean =>
-  (kind === 'partition.leader' || kind === 'partition.offline') && facts.acksOne !== 'kept'
+  kind === 'partition.offline'
+    ? facts.acksOne !== 'kept' || facts.reason !== 'controlledShutdown'
+    : kind === 'partition.leader' && facts.acksOne !== 'kept'
 
 /**
  * True if the truncation that followed `election` removed no acknowledged record. The node may have
