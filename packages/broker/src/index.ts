@@ -1,4 +1,3 @@
-export type { ControllerRequests } from '@trimaran/metadata'
 export type { EventPage, EventQuery, ReadEvents } from './diagnostics/event-query.ts'
 export { errorResponses } from './api/table.ts'
 export type { Bean, BeanValue } from './metrics/beans.ts'

@@ -140,7 +140,7 @@ export function* retireIncarnation(
 }
 
 /** A broker persists its epoch only on a clean shutdown, so a mismatch means an unclean one. */
-export const isCleanRestart = (previous: BrokerImage, request: Registration['request']): boolean =>
+const isCleanRestart = (previous: BrokerImage, request: Registration['request']): boolean =>
   request.previousBrokerEpoch === previous.epoch && hasSameLogDirs(previous, request.logDirs)
 
 function matchesReportedLosses(

@@ -13,7 +13,8 @@ function watch(nodeId) {
   const other = { path: 'other', state: 'online' }
   const logDirs = {
     startupFailures: [{ id: 'late', path, failure: new ClusterError('DISK_FAILED', 'missing') }],
-    describe: () => [other, { path, state: 'offline' }],
+    *measure() {},
+    describeWith: () => [other, { path, state: 'offline' }],
   }
   const brokers = new Map([1, 2, 3].map(id => [id, { fenced: false }]))
   let passedCount = 0
