@@ -66,6 +66,17 @@ test.each(['isr', 'compared'])('an incomplete leader (%s) is a loss without a tr
   }
 })
 
+test.each([
+  ['incomplete', 'may have lost records'],
+  ['unprotected', 'had been acknowledged'],
+])('the outcome %s is reported although a node of 0.7.0 derived none', (acksOne, text) => {
+  const events = restartOfAllNodes({ last: { from: [3], acksOne } })
+  const oldCopy = structuredClone(events[2])
+  delete oldCopy.facts.acksOne
+  for (const verdict of [...verdictsOf([oldCopy, ...events]), ...verdictsOf([...events, oldCopy])])
+    expect(JSON.stringify(verdict)).toContain(text)
+})
+
 test('acknowledgements that the node recorded are reported whatever the election says', () => {
   const events = restartOfAllNodes({ truncation: { acknowledgedRecords: 2 } })
   expect(lossOf(events)).toBe('Up to 2 records acknowledged with acks=1.')

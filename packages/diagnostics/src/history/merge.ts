@@ -19,6 +19,15 @@ function sequencePositionOf(
   return [offset === null ? id.slice(0, dot) : 'm', offset ?? 0, Number(id.slice(dot + 1))]
 }
 
+/** A node of 0.7.0 derives the same event without `acksOne`, and its copy must not hide a loss. */
+function replaces(event: ClusterEvent, other: ClusterEvent): boolean {
+  if (lastTimeOf(event) !== lastTimeOf(other)) return lastTimeOf(event) > lastTimeOf(other)
+  return hasAcksOneOutcome(event) || !hasAcksOneOutcome(other)
+}
+
+const hasAcksOneOutcome = ({ kind, facts }: ClusterEvent): boolean =>
+  (kind === 'partition.leader' || kind === 'partition.offline') && facts.acksOne !== undefined
+
 /**
  * Keeps the newest version of each event. Clocks can be skewed or jump, so sequence order and
  * causal order take precedence over timestamps.
@@ -27,7 +36,7 @@ export function mergeJournals(events: Iterable<ClusterEvent>): ClusterEvent[] {
   const newest = new Map<EventId, ClusterEvent>()
   for (const event of events) {
     const other = newest.get(event.id)
-    if (other === undefined || lastTimeOf(event) >= lastTimeOf(other)) newest.set(event.id, event)
+    if (other === undefined || replaces(event, other)) newest.set(event.id, event)
   }
   const byTime = Array.from(newest.values(), event => ({
     event,
