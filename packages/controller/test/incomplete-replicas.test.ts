@@ -107,6 +107,15 @@ describe('a partition without a complete, running replica (P29)', () => {
     expect(leaderOf(cluster)).toBe(leader)
   })
 
+  test('prefers the complete replica among equal logs, whatever their order', async () => {
+    const cluster = await clusterWithout([2, 3])
+    await cluster.reassign('orders', [2, 1, 3])
+    cluster.kill(1)
+    await cluster.start(1)
+    for (const id of [1, 2, 3]) await cluster.report(id)
+    expect(leaderOf(cluster)).toBe(1)
+  })
+
   test('gets a leader from an unclean election', async () => {
     const cluster = await offlineCluster()
     expect(await elect(cluster, 'unclean')).toBe('NONE')
