@@ -24,11 +24,12 @@ interface Write {
   waiters: (() => void)[] | undefined
 }
 
-/** The last write of each partition, by topic. */
-type LastWrites = Map<string, Map<number, Write>>
+/** Each topic has its own entry, so that a deleted one expires while its group goes on. */
+const keyOf = (groupId: string, topic: string): string => `${topic} ${groupId}`
 
 export class CommitOrder {
-  readonly #recent = new RecentArrivals<LastWrites>()
+  /** The last write of each partition. */
+  readonly #recent = new RecentArrivals<Map<number, Write>>()
 
   /**
    * Passes `append` the offsets that no later commit has written. The others count as committed and
@@ -43,11 +44,9 @@ export class CommitOrder {
     const { groupId, arrivedMs } = commit
     if (this.#recent.hasForgottenAfter(arrivedMs))
       return onComplete(errorCodes.COORDINATOR_NOT_AVAILABLE)
-    const lastWrites: LastWrites = this.#recent.get(groupId) ?? new Map()
     const appendAndRecord = (written: Offsets, onAppended: OnComplete): void => {
       const write: Write = { commit, errorCode: undefined, waiters: undefined }
-      setLastWrite(lastWrites, written.records, write)
-      this.#recent.set(groupId, lastWrites, arrivedMs)
+      this.#setLastWrite(written.records, write)
       append(written, errorCode => {
         write.errorCode ??= errorCode
         onAppended(errorCode)
@@ -58,7 +57,9 @@ export class CommitOrder {
 
     const later = new Set<Write>()
     const records = offsets.records.filter(record => {
-      const last = record.kind === 'offset' && lastWrites.get(record.topic)?.get(record.partition)
+      const last =
+        record.kind === 'offset' &&
+        this.#recent.get(keyOf(groupId, record.topic))?.get(record.partition)
       if (!last || last.commit.arrivedMs <= arrivedMs) return true
       later.add(last)
       return false
@@ -74,14 +75,21 @@ export class CommitOrder {
     const batch = encodeGroupBatch(records.map(encodeGroupRecord), first.value.commitTimestampMs)
     appendAndRecord({ records, batch }, onAppended)
   }
-}
 
-function setLastWrite(lastWrites: LastWrites, records: readonly GroupRecord[], write: Write): void {
-  for (const record of records) {
-    if (record.kind !== 'offset') continue
-    let partitions = lastWrites.get(record.topic)
-    if (partitions === undefined) lastWrites.set(record.topic, (partitions = new Map()))
-    partitions.set(record.partition, write)
+  #setLastWrite(records: readonly GroupRecord[], write: Write): void {
+    const { groupId, arrivedMs } = write.commit
+    let topic: string | undefined
+    let partitions: Map<number, Write> | undefined
+    for (const record of records) {
+      if (record.kind !== 'offset') continue
+      if (partitions === undefined || record.topic !== topic) {
+        topic = record.topic
+        const key = keyOf(groupId, topic)
+        partitions = this.#recent.get(key) ?? new Map<number, Write>()
+        this.#recent.set(key, partitions, arrivedMs)
+      }
+      partitions.set(record.partition, write)
+    }
   }
 }
 
