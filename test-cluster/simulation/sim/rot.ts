@@ -130,6 +130,11 @@ export class Rot {
 
   /** True if another node runs that is known to have all records of the partition. */
   #mayRot(victim: SimNode, topicId: TopicId, image: PartitionImage): boolean {
+    // A lost disk that the controller has not noticed still counts toward the minimum ISR, so the
+    // only intact replica could leave the ISR without entering the ELR.
+    const hasLostDisk = ({ id, isWiped, diedUncleanly }: SimNode): boolean =>
+      isWiped && diedUncleanly && image.isr.includes(id)
+    if (this.#options.nodes.some(hasLostDisk)) return false
     return image.isr.some(
       id =>
         id !== victim.id &&
