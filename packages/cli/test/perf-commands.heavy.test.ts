@@ -143,7 +143,7 @@ test('--profile leaves CPU profiles of the nodes of a local cluster', async () =
     const profile = JSON.parse(readFileSync(join(profiles, 'node-1.cpuprofile'), 'utf8'))
     expect(profile.samples.length).toBeGreaterThan(100)
     expect(profile.nodes.map(node => node.callFrame.functionName)).toContain('appendAsLeader')
-    const elsewhere = await trimaran([...load, ...local])
+    const elsewhere = await trimaran([...load, ...local, '-b', cluster.bootstrapServers])
     expect(elsewhere.stderr).toContain('contains a cluster that is not at')
   } finally {
     await trimaran(['cluster', 'down', '--wipe', ...local])

@@ -183,7 +183,7 @@ export class LargeCluster {
       damagedReplicas: null,
       wantFence: false,
       wantShutDown: state === 'stopping',
-      handoverReports: [],
+      handoverReports: null,
     }
   }
 
