@@ -58,7 +58,7 @@ test('a revocation drops the acks=0 requests that remain after a reset', async (
       context = connection
       if (connection.principal !== null) return new Promise(resolve => responses.push(resolve))
       vi.spyOn(connection.sasl, 'credential', 'get').mockReturnValue({ kind: 'scram' })
-      connection.sasl.handshake('PLAIN', 0, services)
+      await connection.sasl.handshake('PLAIN', 0, services)
       return connection.sasl.authenticateRaw(Buffer.from('\0a\0x'), services)
     },
     {},
