@@ -5,6 +5,7 @@ import { expect, test } from 'vitest'
 import {
   batchOf,
   Cluster,
+  replicaConfig,
   startedCluster,
   topicId,
   watch,
@@ -64,6 +65,26 @@ test('a rejected ISR change stays pending while an earlier attempt may still suc
   expect(cluster.replica(1)?.isrState).toBe('pendingExpand')
   await clock.run(30_000)
   expect(cluster.replica(1)?.isrState).toBe('committed')
+})
+
+// A delta's configs are applied after its roles, so the replica's own config is still the old one.
+test.for([
+  { name: 'stays', fenced: [2, 3], leader: 1 },
+  { name: 'changes', fenced: [3, 1], leader: 2 },
+])('P4: a raised minimum ISR applies to the change in which the leader $name', async each => {
+  let minIsr = 1
+  const topic = () => replicaConfig({}, minIsr).topic()
+  const cluster = new Cluster({ ...replicaConfig(), topic })
+  await cluster.start([[1, 2, 3]])
+  minIsr = 2
+  for (const id of each.fenced) cluster.controller.fence(id)
+  await cluster.clock.run(100)
+  const batch = batchOf(1)
+  const partitions = [{ topicId, partition: 0, batch, header: readBatchHeader(batch, 0) }]
+  const { produces } = cluster.node(each.leader).manager
+  const response = watch(produces.append({ acks: -1, timeoutMs: 1_000, partitions }))
+  await cluster.clock.run(100)
+  expect(response.value).toMatchObject([{ errorCode: errorCodes.NOT_ENOUGH_REPLICAS }])
 })
 
 test('DeleteRecords times out while an unfenced follower still has the records', async () => {

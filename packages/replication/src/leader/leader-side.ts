@@ -215,11 +215,20 @@ export class LeaderSide {
       logEndOffset: log.logEndOffset,
       durableEndOffset: partition.durableEndOffset,
       highWatermark: partition.highWatermark,
-      minInsyncReplicas: partition.config.minInsyncReplicas,
+      minInsyncReplicas: this.#currentMinIsr(partition),
       nowMs: context.clock.monotonicMs(),
     })
     if (partition.fsyncsBeforeAck) this.#flusher.request(partition)
     this.wakeReaders(partition)
+  }
+
+  /**
+   * Roles change before configs do. If the same metadata raised the minimum ISR, the old value
+   * would let the high watermark pass a member of the ELR.
+   */
+  #currentMinIsr({ topicName }: Partition): number {
+    const { config, table } = this.#context
+    return config.topic(table.image, topicName).minInsyncReplicas
   }
 
   /** The ISR or the replicas have changed within the leader epoch. */
@@ -228,7 +237,9 @@ export class LeaderSide {
     partition.image = image
     const before = leader.partitionEpoch
     const sizeBefore = leader.isrState.isr.size
-    leader.onMetadata(image, this.#context.clock.monotonicMs())
+    const nowMs = this.#context.clock.monotonicMs()
+    leader.setMinInsyncReplicas(this.#currentMinIsr(partition), nowMs)
+    leader.onMetadata(image, nowMs)
     if (leader.partitionEpoch !== before) this.isrChanges.withdraw(partition)
     this.isrChanges.onCommitted(partition, leader, sizeBefore)
     this.applyDecisions(partition)
