@@ -209,3 +209,35 @@ test('history lines mark compacted partitions, and sends carry keys', () => {
   const short = { ...send, op: 3, values: [4, 5], keys: ['a'] }
   expect(() => historyOf([short])).toThrow(HistoryFormatError)
 })
+
+test('a retry that stores a record again replaces the earlier copies, but not the last', () => {
+  const retried = { acks: 1, atMostOnce: false } as const
+  const sent = (): Story =>
+    new Story()
+      .send('a', 1, 0)
+      .send('b', 2, 3, retried)
+      .send('c', 3, 4, retried)
+      .send('d', 4, 5)
+      .poll('consumer', [
+        [0, 1],
+        [1, 2],
+        [2, 3],
+        [3, 2],
+        [4, 3],
+      ])
+  expect(sent().end([0, 1], [3, 2], [4, 3], [5, 4]).anomalies).toEqual([])
+  expect(sent().end([0, 1], [1, 2], [4, 3], [5, 4]).anomalies).toEqual(['int-poll-skip 3'])
+})
+
+test('the last copy of a retried record decides which value of its key is the latest', () => {
+  const story = new Story()
+    .send('a', 1, 2, { acks: 1, atMostOnce: false })
+    .send('a', 2, 1, { process: 'other' })
+    .poll('consumer', [
+      [0, 1],
+      [1, 2],
+      [2, 1],
+    ])
+    .end([2, 1])
+  expect(story.anomalies).toEqual([])
+})

@@ -5,8 +5,8 @@ export interface KeyedWrite {
   readonly value: number
   readonly isTombstone: boolean
   /**
-   * Infinity if no acknowledgement or read revealed the offset. The record may then follow any
-   * other.
+   * The offset of the last copy, or Infinity if no acknowledgement or read revealed one. The record
+   * may then follow any other.
    */
   readonly offset: number
   readonly process: string

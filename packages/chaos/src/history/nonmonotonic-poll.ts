@@ -69,7 +69,10 @@ function skipsRecord(log: SeenLog | undefined, from: number, to: number, time: n
   if (log === undefined) return false
   const { keyed } = log
   if (keyed === null) return log.knowsBetween(from, to)
-  for (const value of log.between(from, to)) if (!keyed.mayBeRemoved(value, time)) return true
+  for (const { offset, value } of log.between(from, to)) {
+    // A later copy of a retried record has the same key, so compaction may remove this one.
+    if (offset === log.lastOffsetOf(value) && !keyed.mayBeRemoved(value, time)) return true
+  }
   return false
 }
 

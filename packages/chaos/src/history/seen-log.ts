@@ -42,13 +42,19 @@ export class SeenLog {
     return this.#offsetByValue.get(value)
   }
 
+  /** Returns the highest offset at which the value was seen. A retry can store it repeatedly. */
+  lastOffsetOf(value: number): number | undefined {
+    const offsets = this.repeated.get(value)
+    return offsets === undefined ? this.offsetOf(value) : Math.max(...offsets)
+  }
+
   /** Returns true if any record was seen between the two offsets, both of which are excluded. */
   knowsBetween(from: number, to: number): boolean {
     return this.between(from, to).next().done !== true
   }
 
-  /** Yields the values that were seen between the two offsets, both of which are excluded. */
-  *between(from: number, to: number): Generator<number> {
+  /** Yields the records that were seen between the two offsets, both of which are excluded. */
+  *between(from: number, to: number): Generator<{ offset: number; value: number }> {
     const offsets = this.#sorted()
     let low = 0
     let high = offsets.length
@@ -58,7 +64,8 @@ export class SeenLog {
       else high = middle
     }
     for (let index = low; (offsets[index] ?? to) < to; index++) {
-      yield this.#valueByOffset.get(offsets[index] as number) as number
+      const offset = offsets[index] as number
+      yield { offset, value: this.#valueByOffset.get(offset) as number }
     }
   }
 
@@ -166,7 +173,7 @@ function recordKeys(history: History, logs: ReadonlyMap<PartitionName, SeenLog>)
         status,
         invokedAt,
         isTombstone: tombstones?.includes(value) === true,
-        offset: log.offsetOf(value) ?? Infinity,
+        offset: log.lastOffsetOf(value) ?? Infinity,
       })
     }
   }
