@@ -258,6 +258,8 @@ export class Mirror {
   incarnation = noIncarnation
   logDirectory = ''
   batches: StoredBatch[] = []
+  /** The last batches, if they are only in the process's memory, so that a kill erases them. */
+  unwritten: StoredBatch[] = []
   /** The surviving records of each batch that compaction changed, by base offset. */
   remains = new Map<Offset, Remains>()
   /** True if compaction has replaced segments since the last check. */
@@ -299,6 +301,7 @@ export class Mirror {
   forget(): void {
     this.before = { batches: this.batches, remains: this.remains }
     this.batches = []
+    this.unwritten = []
     this.remains = new Map()
     this.isCleaned = false
     this.hasGaps = false

@@ -33,7 +33,7 @@ export class ReplicatedLogs {
   truncations = 0
   /** Called when a leader commits records, with the size of its ISR. */
   onCommit: ((replica: ReplicaView, inSyncCount: number) => void) | null = null
-  /** Called for each batch that is found in a replica's log. */
+  /** Called for each batch that a replica has written to its files. */
   onStored: ((mirror: Mirror, batch: StoredBatch) => void) | null = null
   /** The checkers of coordinators, in a cluster with transactions or the new types of groups. */
   readonly watches: LogWatch[] = []
@@ -128,7 +128,7 @@ export class ReplicatedLogs {
     if (isCommittedFirst && replica.failure === null) this.#moved(mirror, replica)
     if (logStartOffset !== mirror.start) this.#begins(mirror, node, replica)
     const isSame = logEndOffset === mirror.end && highWatermark === mirror.highWatermark
-    if (isSame && !mirror.isCleaned) return
+    if (isSame && !mirror.isCleaned && mirror.unwritten.length === 0) return
     if (replica.failure !== null) return
     // A failed directory cannot be read. Its replicas stop serving in the next event.
     const needsRead = mirror.isCleaned || logEndOffset > mirror.end
@@ -139,9 +139,17 @@ export class ReplicatedLogs {
       mirror.end = logStartOffset
     }
     if (logEndOffset > mirror.end) this.#grown(mirror, node, replica)
+    this.#noteWritten(mirror, replica)
     if (mirror.before !== null) noteExpired(mirror, mirror.before, node)
     mirror.before = null
     if (highWatermark !== mirror.highWatermark) this.#moved(mirror, replica)
+  }
+
+  #noteWritten(mirror: Mirror, { log: { writtenEndOffset } }: ReplicaView): void {
+    const batches = mirror.unwritten.filter(batch => mirror.at(batch.baseOffset) === batch)
+    mirror.unwritten = batches.filter(batch => batch.lastOffset >= writtenEndOffset)
+    for (const batch of batches)
+      if (batch.lastOffset < writtenEndOffset) this.onStored?.(mirror, batch)
   }
 
   #mirrorOf(node: NodeView, replica: ReplicaView): Mirror {
@@ -238,7 +246,7 @@ export class ReplicatedLogs {
         const isGap = batch.baseOffset > mirror.end
         if (isGap && !mirror.hasGaps) this.#noteGaps(mirror, replica, isOpened)
         mirror.batches.push(batch)
-        this.onStored?.(mirror, batch)
+        mirror.unwritten.push(batch)
         mirror.remains.delete(batch.baseOffset)
         if (header.crc !== batch.crc && log.compaction !== null) {
           const remains = log.compaction.remains(batch, { header, bytes: content }, by)
