@@ -202,7 +202,7 @@ test('file names match Kafka’s, and other names are not parsed as such', () =>
   }
 })
 
-test('a start offset checkpoint without entries is valid after a rollback has rewritten it', () => {
-  expect(parseOffsets(bytesOf('0\n1\n__trimaran_checksum 0 00000000000\n'))).toEqual([])
+test('an offset checkpoint without entries is valid after a rollback has rewritten it', () => {
+  expect(parseOffsets(bytesOf('0\n1\n__trimaran_checksum 00000000000 0\n'))).toEqual([])
   expect(parseOffsets(bytesOf('0\n1\n__trimaran_checksum 0 0\n'))).toEqual([])
 })

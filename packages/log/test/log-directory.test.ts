@@ -1,6 +1,7 @@
 import type { Uuid } from '@trimaran/common'
 import { flushMicrotasks } from '@trimaran/common/testing/sim-clock'
 import { beforeEach, expect, test } from 'vitest'
+import { parseOffsets } from '../src/directory/checkpoints.ts'
 import { defaultLogConfig } from '../src/testing/index.ts'
 import { batch, Bench, errorWith, topicId, topicName } from '@trimaran/test-support/log/fixtures'
 
@@ -50,11 +51,13 @@ test('the files of a directory are those of Kafka, and the header journal', asyn
   expect(text(bench, `${bench.logDirectory}/partition.metadata`)).toBe(
     `version: 0\ntopic_id: ${topicId}\n`,
   )
-  expect(text(bench, 'data/replication-offset-checkpoint')).toBe('0\n1\norders 0 3\n')
-  expect(text(bench, 'data/recovery-point-offset-checkpoint')).toBe('0\n1\norders 0 5\n')
-  expect(text(bench, 'data/log-start-offset-checkpoint')).toMatch(
-    /^0\n2\norders 0 1\n__trimaran_checksum 0 0\d{10}\n$/,
-  )
+  const offsets = { replication: 3, 'recovery-point': 5, 'log-start': 1 }
+  for (const [name, offset] of Object.entries(offsets)) {
+    const content = text(bench, `data/${name}-offset-checkpoint`)
+    expect(content).toMatch(RegExp(`^0\n2\norders 0 ${offset}\n__trimaran_checksum 0\\d{10} 0\n$`))
+    const corrupt = content.replace(`orders 0 ${offset}`, `orders 0 ${offset + 1}`)
+    expect(parseOffsets(Buffer.from(corrupt))).toBe(null)
+  }
 })
 
 test('topics with dots and dashes in their names keep them', async () => {

@@ -339,9 +339,9 @@ test('no flipped bit of the log start offset checkpoint deletes a record', async
 
 test('deleted records stay deleted after a rollback has rewritten the checkpoint', async () => {
   const { disk, bytes } = await killedWithStartOffset(1)
-  // 0.7.0 takes the checksum for a partition's offset, and writes it again as a plain number.
+  // 0.7.0 takes the checksum for a partition number, and writes it again as a plain number.
   const rewritten = bytes.toString().replace('orders 0 1', 'orders 0 2')
-  disk.writeFileAtomic(startCheckpoint, Buffer.from(rewritten.replace(/\d+(?=\n$)/, Number)))
+  disk.writeFileAtomic(startCheckpoint, Buffer.from(rewritten.replace(/\d+(?= 0\n$)/, Number)))
   expect(new Bench({ disk }).log.logStartOffset).toBe(2)
 })
 

@@ -1,4 +1,4 @@
-import type { Offset } from '@trimaran/common'
+import { concatBytes, type Offset } from '@trimaran/common'
 import { crc32c } from '@trimaran/protocol'
 import type { EpochStart } from '../leader-epochs.ts'
 
@@ -18,7 +18,7 @@ const encoder = new TextEncoder()
 export const decodeText = (bytes: Uint8Array): string => decoder.decode(bytes)
 export const encodeText = (text: string): Uint8Array => encoder.encode(text)
 
-export const formatHeader = (count: number): string => `0\n${count}\n`
+const formatHeader = (count: number): string => `0\n${count}\n`
 
 function format(lines: readonly string[]): Uint8Array {
   return encodeText(formatHeader(lines.length) + lines.map(line => `${line}\n`).join(''))
@@ -45,26 +45,34 @@ export const formatOffsetLines = (entries: readonly CheckpointEntry[]): string =
 
 export function formatOffsets(entries: Iterable<CheckpointEntry>): Uint8Array {
   const all = [...entries]
-  return encodeText(formatHeader(all.length) + formatOffsetLines(all))
+  return formatOffsetFile(all.length, encodeText(formatOffsetLines(all)))
 }
+
+/** The file ends with a checksum, because one corrupt digit could delete or commit records. */
+export const formatOffsetFile = (count: number, entryLines: Uint8Array): Uint8Array =>
+  concatBytes([
+    encodeText(formatHeader(count + 1)),
+    entryLines,
+    encodeText(formatChecksumLine(entryLines)),
+  ])
 
 const checksumTopic = '__trimaran_checksum'
 /** More digits than a CRC has, so that the value always starts with a zero. */
 const checksumDigits = 11
+const currentChecksum = new RegExp(`^${checksumTopic} 0\\d`)
 
 /**
- * Returns the last line of a file that has a checksum. It has the form of an entry, so that a node
- * can be rolled back to 0.7.0. That release keeps the entry while it changes the others, but drops
- * the leading zeros, which shows that the checksum is outdated.
+ * Returns the last line of a file. It has the form of an entry, so that a node can be rolled back
+ * to 0.7.0. Its offset is 0, or that release would report a missing log. 0.7.0 keeps the entry
+ * while it changes the others, but drops the leading zeros, which shows that the checksum is
+ * outdated.
  */
-export const formatChecksumLine = (entryLines: Uint8Array): string =>
-  `${checksumTopic} 0 ${String(crc32c(entryLines)).padStart(checksumDigits, '0')}\n`
+const formatChecksumLine = (entryLines: Uint8Array): string =>
+  `${checksumTopic} ${String(crc32c(entryLines)).padStart(checksumDigits, '0')} 0\n`
 
 function hasWrongChecksum(lines: readonly string[]): boolean {
   const last = `${lines.at(-1)}\n`
-  const prefix = `${checksumTopic} 0 0`
-  // The checksum of a file without entries is 0, which 0.7.0 rewrites as a single zero.
-  if (!last.startsWith(prefix) || last === `${prefix}\n`) return false
+  if (!currentChecksum.test(last)) return false
   const entryLines = lines.slice(0, -1).map(line => `${line}\n`)
   return last !== formatChecksumLine(encodeText(entryLines.join('')))
 }

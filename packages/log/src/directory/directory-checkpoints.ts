@@ -22,7 +22,7 @@ const startCheckpointDelayMs = 1000
 class OffsetsFile {
   readonly #disk: ServingDisk
   readonly #path: string
-  readonly #offsets: OffsetTable
+  readonly #offsets = new OffsetTable()
   #isDirty = false
   /** An offset has decreased since the last write, so the file is ahead of the cache. */
   hasUnwrittenDecrease = false
@@ -34,10 +34,9 @@ class OffsetsFile {
    */
   readonly #deletionsInFlight = new Set<ReadonlySet<string>>()
 
-  constructor(disk: ServingDisk, path: string, logEvent: LogEvent, offsets: OffsetTable) {
+  constructor(disk: ServingDisk, path: string, logEvent: LogEvent) {
     this.#disk = disk
     this.#path = path
-    this.#offsets = offsets
     if (!disk.exists(path)) return
     const entries = parseOffsets(disk.readFile(path))
     if (entries === null) {
@@ -123,13 +122,12 @@ export class DirectoryCheckpoints {
   #isStartCheckpointScheduled = false
 
   constructor(disk: ServingDisk, directory: string, logEvent: LogEvent) {
-    const file = (name: string, offsets = new OffsetTable()): OffsetsFile =>
-      new OffsetsFile(disk, `${directory}/${name}`, logEvent, offsets)
+    const file = (name: string): OffsetsFile =>
+      new OffsetsFile(disk, `${directory}/${name}`, logEvent)
     this.#disk = disk
     this.#recoveryPoints = file(recoveryPointsFileName)
     this.#highWatermarks = file(highWatermarksFileName)
-    // A corrupt digit in this file would delete records, and the followers would then do the same.
-    this.#logStartOffsets = file(logStartOffsetsFileName, new OffsetTable({ hasChecksum: true }))
+    this.#logStartOffsets = file(logStartOffsetsFileName)
     this.#firstDirtyOffsets = file(firstDirtyOffsetsFileName)
   }
 

@@ -2,8 +2,7 @@ import { type Offset, concatBytes, type Steps } from '@trimaran/common'
 import {
   type CheckpointEntry,
   encodeText,
-  formatChecksumLine,
-  formatHeader,
+  formatOffsetFile,
   formatOffsetLines,
 } from './checkpoints.ts'
 
@@ -31,12 +30,7 @@ const encodeChunk = (chunk: Chunk): Uint8Array =>
 export class OffsetTable {
   readonly #byTopic = new Map<string, Map<number, Entry>>()
   readonly #chunks = new Set<Chunk>()
-  readonly #hasChecksum: boolean
   #lastChunk: Chunk = { entries: [], bytes: null }
-
-  constructor({ hasChecksum = false } = {}) {
-    this.#hasChecksum = hasChecksum
-  }
 
   get(topicName: string, partition: number): Offset | undefined {
     return this.#byTopic.get(topicName)?.get(partition)?.offset
@@ -77,10 +71,7 @@ export class OffsetTable {
       count += chunk.entries.length
       return encodeChunk(chunk)
     })
-    if (!this.#hasChecksum) return concatBytes([encodeText(formatHeader(count)), ...parts])
-    const lines = concatBytes(parts)
-    const checksumLine = encodeText(formatChecksumLine(lines))
-    return concatBytes([encodeText(formatHeader(count + 1)), lines, checksumLine])
+    return formatOffsetFile(count, concatBytes(parts))
   }
 
   #add(topicName: string, partition: number): Entry {
