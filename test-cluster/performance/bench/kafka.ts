@@ -37,6 +37,8 @@ export interface KafkaInstallation {
 interface KafkaOptions {
   readonly nodes: number
   readonly port: number
+  /** The distance from a node's client port to its controller port; 1000 by default. */
+  readonly quorumPortOffset?: number
   readonly parent: string
   readonly settings?: Settings
   readonly hostOf?: (nodeId: number) => Host
@@ -46,9 +48,10 @@ const hostOf = (options: KafkaOptions, nodeId: number): Host =>
   options.hostOf?.(nodeId) ?? loopbackHost
 
 function nodeSettings(options: KafkaOptions, nodeId: number, data: string): Settings {
-  const { nodes, port } = options
+  const { nodes, port, quorumPortOffset = 1000 } = options
   const broker = `${hostOf(options, nodeId).name}:${port + nodeId - 1}`
-  const controller = (id: number): string => `${hostOf(options, id).name}:${port + 1000 + id - 1}`
+  const controller = (id: number): string =>
+    `${hostOf(options, id).name}:${port + quorumPortOffset + id - 1}`
   const voters = Array.from({ length: nodes }, (_, at) => `${at + 1}@${controller(at + 1)}`)
   return {
     ...sharedSettings,

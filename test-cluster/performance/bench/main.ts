@@ -9,6 +9,7 @@ import { runDisks } from './disks.ts'
 import { runHungFollower } from './hung-follower.ts'
 import { runMirrorBenchmark } from './mirror.ts'
 import { runNetwork } from './network/main.ts'
+import { runPerCore } from './per-core/main.ts'
 import { runScrub } from './scrub.ts'
 import { runRatios } from './ratios/main.ts'
 import { runRegistry } from './registry.ts'
@@ -122,6 +123,10 @@ async function main(args: string[]): Promise<void> {
   }
   if (args.includes('--network')) {
     process.exitCode = await runNetwork(args)
+    return
+  }
+  if (args.includes('--per-core')) {
+    process.exitCode = await runPerCore(args)
     return
   }
   if (args.includes('--ratios')) {

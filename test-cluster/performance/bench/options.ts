@@ -35,6 +35,7 @@ export const usage = `Builds the package and benchmarks it over the Kafka protoc
   --registry           Run the benchmark of the schema registry instead.
   --scrub              Run the benchmark of the scrubber and trimaran verify instead.
   --network            Run the benchmark of slow and faulty links instead; see --network --help.
+  --per-core           Measure the work of a broker on one core instead; see --per-core --help.
   --tiering            Run the benchmark of tiered storage instead; see --tiering --help.
   --ratios             Run the scalability benchmark instead; see --ratios --help.
 
