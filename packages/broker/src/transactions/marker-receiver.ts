@@ -1,4 +1,4 @@
-import { type BrokerId, type Clock, TimerQueue } from '@trimaran/common'
+import { type BrokerId, type Clock, SerialJob, type Steps, TimerQueue } from '@trimaran/common'
 import type { MarkerWrite, WriteMarkersRequest, WriteMarkersResponse } from '@trimaran/coordinator'
 import { errorCodes, type MarkerResult } from '@trimaran/protocol'
 
@@ -12,21 +12,30 @@ const unreportedRetentionMs = 30_000
  */
 type Append = (write: MarkerWrite) => Promise<MarkerResult>
 
+/** An append takes about 30 µs, or several times as long if it is the first of its log. */
+const appendsPerStep = 4
+
 interface PendingMarker {
+  readonly key: string
+  readonly write: MarkerWrite
   /** Only the latest call that requested the marker gets its result. False if it has ended. */
   report: (result: MarkerResult) => boolean
 }
 
 type CallOrder = Pick<WriteMarkersRequest, 'brokerEpoch' | 'sequence'>
 
-/** Receives transaction markers from coordinators for the partitions that this broker leads. */
+/**
+ * Receives transaction markers from coordinators for the partitions that this broker leads. They
+ * are appended in the order of their arrival, in time slices if there are many.
+ */
 export class MarkerReceiver {
   readonly #clock: Clock
   readonly #append: Append
   readonly #timers: TimerQueue
+  readonly #appends: SerialJob
   /**
-   * Markers that are appended but not yet committed. A retry waits for the pending marker instead
-   * of appending another.
+   * Markers that have arrived but are not yet committed. A retry waits for the pending marker
+   * instead of queueing another, which could end the producer's next transaction.
    */
   readonly #pending = new Map<string, PendingMarker>()
   /**
@@ -40,12 +49,14 @@ export class MarkerReceiver {
     this.#clock = clock
     this.#append = append
     this.#timers = new TimerQueue(clock)
+    // The job is urgent because `read_committed` consumers wait for the markers.
+    this.#appends = new SerialJob(clock, { name: 'transaction markers', isUrgent: true })
   }
 
   serve(request: WriteMarkersRequest): Promise<WriteMarkersResponse> {
     const { brokerId, brokerEpoch, sequence, writes } = request
     const results = writes.map((): MarkerResult => ({ errorCode: errorCodes.REQUEST_TIMED_OUT }))
-    if (this.#isSuperseded(request)) return Promise.resolve({ results })
+    if (this.#timers.isStopped || this.#isSuperseded(request)) return Promise.resolve({ results })
     this.#lastCalls.set(brokerId, { brokerEpoch, sequence })
     this.#expireUnreported()
     let hasResponded = false
@@ -57,20 +68,33 @@ export class MarkerReceiver {
     }
     const deadline = this.#timers.scheduleAt(this.#clock.monotonicMs() + responseWaitMs, respond)
     let remainingCount = writes.length
+    const added: PendingMarker[] = []
     for (const [index, write] of writes.entries()) {
       const key = `${brokerId} ${brokerEpoch} ${write.id} ${write.topicId} ${write.leaderEpoch}`
-      this.#write(key, write, result => {
+      const report = (result: MarkerResult): boolean => {
         if (hasResponded) return false
         results[index] = result
         if (--remainingCount === 0) respond()
         return true
-      })
+      }
+      const existing = this.#pending.get(key)
+      if (this.#unreported.delete(key)) report({ errorCode: errorCodes.NONE })
+      else if (existing !== undefined) existing.report = report
+      else {
+        const pending = { key, write, report }
+        this.#pending.set(key, pending)
+        added.push(pending)
+      }
     }
+    if (added.length > 0) this.#appends.run(this.#appendAll(added))
     return promise
   }
 
   stop(): void {
     this.#timers.stop()
+    this.#appends.stop()
+    for (const { report } of this.#pending.values())
+      report({ errorCode: errorCodes.NOT_LEADER_OR_FOLLOWER })
   }
 
   /**
@@ -93,19 +117,15 @@ export class MarkerReceiver {
     }
   }
 
-  #write(key: string, write: MarkerWrite, report: PendingMarker['report']): void {
-    if (this.#unreported.delete(key)) return void report({ errorCode: errorCodes.NONE })
-    const existing = this.#pending.get(key)
-    if (existing !== undefined) {
-      existing.report = report
-      return
+  /** Each append checks the leader epoch, which may have changed since the marker arrived. */
+  *#appendAll(markers: readonly PendingMarker[]): Steps {
+    for (const [index, pending] of markers.entries()) {
+      void this.#append(pending.write).then(result => {
+        this.#pending.delete(pending.key)
+        if (!pending.report(result) && result.errorCode === errorCodes.NONE)
+          this.#unreported.set(pending.key, this.#clock.monotonicMs() + unreportedRetentionMs)
+      })
+      if ((index + 1) % appendsPerStep === 0) yield
     }
-    const pending = { report }
-    this.#pending.set(key, pending)
-    void this.#append(write).then(result => {
-      this.#pending.delete(key)
-      if (!pending.report(result) && result.errorCode === errorCodes.NONE)
-        this.#unreported.set(key, this.#clock.monotonicMs() + unreportedRetentionMs)
-    })
   }
 }

@@ -10,8 +10,8 @@ import { errorCodes, type MarkerResult, type TransactionMarker } from '@trimaran
  */
 const retryStepMs = 10
 const retryBackoffMaxMs = 500
-/** A leader appends a call's markers in one event loop iteration, which must stay short. */
-const writesPerCallMax = 500
+/** Sending this many markers and registering them at a leader takes about a millisecond. */
+const attemptsPerStep = 500
 
 /**
  * The error codes that complete a delivery. Any other is retried, because nothing else would end
@@ -53,12 +53,13 @@ interface Delivery extends TransactionPartition {
  * marker, or is deleted.
  *
  * A transaction's markers are sent immediately, in one independent call per leader. A partition
- * that cannot commit therefore delays only the transactions that wrote to it.
+ * that cannot commit therefore delays only the transactions that wrote to it. The markers of a very
+ * wide transaction are sent over several event loop iterations.
  */
 export class RetryingMarkerSender implements MarkerSender {
   readonly #options: MarkerSenderOptions
   readonly #deliveries = new Set<Delivery>()
-  /** Deliveries to attempt at the end of this event loop iteration. */
+  /** Deliveries to attempt at the end of an event loop iteration, oldest first. */
   readonly #ready = new Set<Delivery>()
   readonly #timers: TimerQueue
   readonly #endOfIteration: EndOfIterationTask
@@ -67,9 +68,7 @@ export class RetryingMarkerSender implements MarkerSender {
   constructor(options: MarkerSenderOptions) {
     this.#options = options
     this.#timers = new TimerQueue(options.clock)
-    this.#endOfIteration = new EndOfIterationTask(options.clock, () =>
-      this.#attempt([...this.#ready]),
-    )
+    this.#endOfIteration = new EndOfIterationTask(options.clock, () => this.#attemptReady())
   }
 
   get size(): number {
@@ -95,7 +94,8 @@ export class RetryingMarkerSender implements MarkerSender {
       this.#deliveries.add(delivery)
       return delivery
     })
-    this.#attempt(deliveries)
+    this.#attempt(deliveries.slice(0, attemptsPerStep))
+    for (const delivery of deliveries.slice(attemptsPerStep)) this.#makeReady(delivery)
     return () => {
       for (const delivery of deliveries) this.#forget(delivery)
     }
@@ -127,6 +127,13 @@ export class RetryingMarkerSender implements MarkerSender {
     this.#endOfIteration.request()
   }
 
+  #attemptReady(): void {
+    const oldest: Delivery[] = []
+    for (const delivery of this.#ready) if (oldest.push(delivery) === attemptsPerStep) break
+    this.#attempt(oldest)
+    if (this.#ready.size > 0) this.#endOfIteration.request()
+  }
+
   #attempt(deliveries: readonly Delivery[]): void {
     const image = this.#options.image()
     const byLeader = new Map<BrokerId, [Delivery, MarkerWrite][]>()
@@ -152,9 +159,7 @@ export class RetryingMarkerSender implements MarkerSender {
       attempts.push([delivery, delivery.attempt])
       byLeader.set(leader, attempts)
     }
-    for (const [leader, attempts] of byLeader) {
-      while (attempts.length > 0) void this.#call(leader, attempts.splice(0, writesPerCallMax))
-    }
+    for (const [leader, attempts] of byLeader) void this.#call(leader, attempts)
   }
 
   async #call(leader: BrokerId, attempts: readonly [Delivery, MarkerWrite][]): Promise<void> {

@@ -144,3 +144,23 @@ test('after a cancellation nothing is sent or settled (KAFKA-16352)', async () =
   await clock.run(1000)
   expect([sent(), settled, sender.size]).toEqual([['1: 0', '2: 2'], [], 0])
 })
+
+test('a wide transaction is sent over several iterations, until it is cancelled', async () => {
+  const { clock, send, sent } = await started()
+  const cancel = send(...Array(2000).fill(1))
+  const sizes = () => sent().map(call => call.split(',').length)
+  expect(sizes()).toEqual([500])
+  clock.runIteration()
+  expect(sizes()).toEqual([500, 500])
+  cancel()
+  await clock.run(1000)
+  expect(sizes()).toEqual([500, 500])
+})
+
+test('markers that wait for their iteration go to the leader of that time', async () => {
+  const { cluster, clock, topic, send, sent } = await started()
+  send(...Array(1000).fill(1), 0)
+  cluster.changePartition(topic, 0, { leader: 2 })
+  await clock.run(0)
+  expect(sent().slice(2)).toEqual(['2: 0'])
+})
