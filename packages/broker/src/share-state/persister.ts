@@ -29,10 +29,7 @@ import { partitionOf } from '../metadata/topics.ts'
 const initialBackoffMs = 2
 const backoffMaxMs = 200
 
-/**
- * A coordinator handles a call in one event loop iteration. This many operations take a few
- * milliseconds.
- */
+/** A call is encoded and decoded in one step. This many operations take about a millisecond. */
 const operationsPerCallMax = 500
 
 /**

@@ -1,4 +1,4 @@
-import type { BrokerId, LogEvent, Offset } from '@trimaran/common'
+import { type BrokerId, type LogEvent, type Offset, SerialJob, type Steps } from '@trimaran/common'
 import {
   partitionFor,
   ShareCoordinator,
@@ -12,6 +12,7 @@ import {
   type SharePeerChannel,
   type ShareStateRequest,
   type ShareStateResponse,
+  type ShareStateResult,
 } from '@trimaran/coordinator'
 import { type Delta, consumerOffsetsTopic, shareGroupStateTopic } from '@trimaran/metadata'
 import { listOffsetTimestamps } from '@trimaran/replication'
@@ -33,6 +34,9 @@ interface LogEnd extends LogComparison {
   readonly offset: Offset
 }
 
+/** An operation takes about 10 µs. */
+const operationsPerStep = 8
+
 const unknownLog: LogComparison = { checkpoint: null, truncation: null }
 
 /**
@@ -46,10 +50,12 @@ export class ShareState {
   readonly #log: ReplicatedLog
   readonly #coordinator: ShareCoordinator
   readonly #calls = new PeerCalls()
+  readonly #operations: SerialJob
 
   constructor(options: ShareStateOptions) {
     const { clock, logEvent, config, image, topicCreator } = options
     this.#options = options
+    this.#operations = new SerialJob(clock, { name: 'share state' })
     this.#log = new ReplicatedLog(shareGroupStateTopic, options)
     this.#coordinator = new ShareCoordinator({
       clock,
@@ -77,9 +83,24 @@ export class ShareState {
     this.#log.reportLeadershipTo(this.#coordinator)
   }
 
-  /** Serves a request from a group coordinator or a partition leader. */
-  async serve({ operations }: ShareStateRequest): Promise<ShareStateResponse> {
-    return { results: await Promise.all(operations.map(each => this.#coordinator.serve(each))) }
+  /**
+   * Serves a request from a group coordinator or a partition leader. Operations start in the order
+   * of their arrival, in time slices if there are many.
+   */
+  serve({ operations }: ShareStateRequest): Promise<ShareStateResponse> {
+    return new Promise<ShareStateResult[]>(resolve =>
+      this.#operations.run(this.#start(operations, resolve)),
+    ).then(results => ({ results }))
+  }
+
+  *#start(
+    operations: readonly ShareStateOperation[],
+    resolve: (results: Promise<ShareStateResult[]>) => void,
+  ): Steps {
+    const results: Promise<ShareStateResult>[] = []
+    for (const operation of operations)
+      if (results.push(this.#coordinator.serve(operation)) % operationsPerStep === 0) yield
+    resolve(Promise.all(results))
   }
 
   /**
