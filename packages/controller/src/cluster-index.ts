@@ -1,4 +1,4 @@
-import { type BrokerId, noLeader, type Steps, type TopicId } from '@trimaran/common'
+import { type BrokerId, noLeader, type Steps, type TopicId, type Uuid } from '@trimaran/common'
 import {
   compareMaps,
   emptyImage,
@@ -57,7 +57,7 @@ const categoryPredicates: readonly (readonly [
 export const collisionKey = (topicName: string): string => topicName.replaceAll('.', '_')
 
 /**
- * Indexes partitions by broker and by state, along with pending deletions and colliding topic
+ * Indexes partitions by broker and by state, along with pending deletions, ACLs and colliding topic
  * names, so that fencing or unfencing a broker costs time proportional to its own partitions.
  * Standby controllers also maintain the index, because building it takes seconds for a million
  * partitions.
@@ -80,9 +80,10 @@ export class ClusterIndex {
   readonly #collisions = new Map<string, Set<string>>()
   readonly #deletionsByTopic = new Map<TopicId, Set<BrokerId>>()
   readonly #deletionsByBroker = new Map<BrokerId, Set<TopicId>>()
+  readonly #aclIdsByName = new Map<string, Set<Uuid>>()
   #partitionCount = 0;
 
-  /** Builds the index of `image`, with one step per topic, partition and deletion. */
+  /** Builds the index of `image`, with one step per topic, partition, deletion and ACL. */
   static *build(image: Image): Steps<ClusterIndex> {
     const index = new ClusterIndex()
     index.#image = image
@@ -95,6 +96,8 @@ export class ClusterIndex {
       index.#partitionCount += refs.length
     }
     for (const deletion of image.deletions.values()) yield index.#indexDeletion(deletion, true)
+    for (const [id, { resourceName }] of image.acls)
+      yield setMembership(index.#aclIdsByName, resourceName, id, true)
     return index
   }
 
@@ -150,9 +153,13 @@ export class ClusterIndex {
   collidingTopics(topicName: string): ReadonlySet<string> {
     return this.#collisions.get(collisionKey(topicName)) ?? new Set()
   }
+  /** The ACLs whose pattern has exactly this name, of any resource type and pattern type. */
+  aclIdsNamed(resourceName: string): ReadonlySet<Uuid> {
+    return this.#aclIdsByName.get(resourceName) ?? new Set()
+  }
 
   /**
-   * Updates the index to `image`, in time proportional to the topics that differ. `image` may be
+   * Updates the index to `image`, in time proportional to what differs. `image` may be
    * older than the previous one, for example after a controller resigned with uncommitted entries.
    */
   updateTo(image: Image): void {
@@ -168,6 +175,12 @@ export class ClusterIndex {
     compareMaps(previous.deletions, image.deletions, (before, after) => {
       const deletion = after ?? before
       if (deletion !== undefined) this.#indexDeletion(deletion, after !== undefined)
+    })
+    compareMaps(previous.acls, image.acls, (before, after, id) => {
+      // A request may be iterating over the set while its view is replaced by an equal image.
+      if (before?.resourceName === after?.resourceName) return
+      if (before) setMembership(this.#aclIdsByName, before.resourceName, id, false)
+      if (after) setMembership(this.#aclIdsByName, after.resourceName, id, true)
     })
   }
 

@@ -70,6 +70,6 @@ export function* decideRequest(
     case 'restoreMetadata':
       return decideTier(cluster, command)
     default:
-      return decideSecurity(cluster, command.kind, command.request)
+      return yield* decideSecurity(cluster, command.kind, command.request)
   }
 }

@@ -1,3 +1,4 @@
+import { runToCompletion } from '@trimaran/common'
 import { errorCodes } from '@trimaran/common/error-codes'
 import { PersistentMap } from '@trimaran/metadata'
 import { describe, expect, test } from 'vitest'
@@ -152,6 +153,63 @@ describe('ACLs', () => {
     expect(removed).toEqual([names, names, []])
     expect(codesOf({ results })).toEqual([NONE, NONE, INVALID_REQUEST])
     expect(cluster.image.acls.size).toBe(5 - names.length)
+  })
+
+  /** Stores 2,000 ACLs. `read` collects those of which any field is read afterwards. */
+  async function withManyAcls(aclAt) {
+    const cluster = await start()
+    await cluster.request('createAcls', { acls: times(2000, aclAt) })
+    const read = new Set()
+    for (const stored of cluster.image.acls.values())
+      for (const [field, value] of Object.entries(stored))
+        Object.defineProperty(stored, field, { get: () => (read.add(stored), value) })
+    return { cluster, read }
+  }
+
+  test('changing one ACL reads no ACL of another resource name', async () => {
+    const { cluster, read } = await withManyAcls(at => acl(`t${at}`))
+    await cluster.request('createAcls', { acls: [acl('t7', { principal: 'User:bob' })] })
+    await cluster.request('deleteAcls', { filters: [filter({ resourceNameFilter: 't7' })] })
+    expect([read.size, cluster.image.acls.size]).toEqual([1, 1999])
+  })
+
+  test.each([
+    ['createAcls', { acls: [acl('a', { principal: 'User:new' })] }, 2001],
+    ['deleteAcls', { filters: [filter({ principalFilter: 'User:7' })] }, 1999],
+  ])('%s compares a few ACLs per step', async (kind, request, sizeAfter) => {
+    const { cluster, read } = await withManyAcls(at => acl('a', { principal: `User:${at}` }))
+    cluster.clock.stepsPerSlice = 1
+    const response = cluster.controller.request(kind, request)
+    let countMax = read.size
+    for (let before = countMax; cluster.clock.runIteration(); before = read.size)
+      countMax = Math.max(countMax, read.size - before)
+    cluster.commit()
+    expect([(await response).errorCode, cluster.image.acls.size]).toEqual([NONE, sizeAfter])
+    expect(countMax).toBeLessThanOrEqual(64)
+  })
+
+  test('a change that is interrupted by a failover is neither written nor indexed', async () => {
+    const { cluster } = await withManyAcls(at => acl(`t${at}`))
+    const uncommitted = cluster.controller.request('createAcls', { acls: [acl('new')] })
+    cluster.clock.stepsPerSlice = 1
+    const deletion = cluster.controller.request('deleteAcls', { filters: [filter()] })
+    cluster.controller.resign()
+    cluster.log.entries.pop()
+    await expect(uncommitted).rejects.toMatchObject({ code: 'RPC_UNAVAILABLE' })
+    await expect(deletion).rejects.toMatchObject({ code: 'NOT_CONTROLLER' })
+    cluster.clock.stepsPerSlice = Infinity
+    cluster.activate()
+    await cluster.request('createAcls', { acls: [acl('new'), acl('t7')] })
+    expect(cluster.image.acls.size).toBe(2001)
+  })
+
+  test('an index that is built for a snapshot finds its ACLs', async () => {
+    const { cluster } = await withManyAcls(at => acl(`t${at}`))
+    cluster.controller.resign()
+    runToCompletion(cluster.controller.rebuildIndex(cluster.image))
+    cluster.activate()
+    await cluster.request('deleteAcls', { filters: [filter({ resourceNameFilter: 't7' })] })
+    expect(cluster.image.acls.size).toBe(1999)
   })
 
   test('a deletion that would take too long or match too many ACLs removes nothing', async () => {

@@ -56,13 +56,31 @@ interface Patterns {
   readonly prefixes: ShardedMap<readonly Acl[]>
   /** The number of prefixes of each length. It has no zeros. */
   readonly prefixLengths: Map<number, number>
+  /** The same ACLs, by principal. */
+  readonly byPrincipal: ShardedMap<readonly Acl[]>
 }
 
 const copyPatterns = (base: Patterns | undefined): Patterns => ({
   literals: new ShardedMap(base?.literals),
   prefixes: new ShardedMap(base?.prefixes),
   prefixLengths: new Map(base?.prefixLengths),
+  byPrincipal: new ShardedMap(base?.byPrincipal),
 })
+
+/** Applies the added and the removed ACLs of one key. Returns the change in the number of keys. */
+function updateEntry(
+  index: ShardedMap<readonly Acl[]>,
+  key: string,
+  changed: readonly Acl[],
+  removed: ReadonlySet<Acl>,
+): number {
+  const before = index.get(key)
+  const all = before?.concat(changed) ?? changed
+  const after = removed.size === 0 ? all : all.filter(acl => !removed.has(acl))
+  if (after.length > 0) index.set(key, after)
+  else index.delete(key)
+  return Number(after.length > 0) - Number(before !== undefined)
+}
 
 /** `changed` has the added and the removed ACLs of one resource type and pattern type. */
 function* updatePatterns(
@@ -73,14 +91,8 @@ function* updatePatterns(
   for (const [name, acls] of yield* groupInSteps(changed, acl => acl.resourceName)) {
     yield
     const isPrefix = acls.some(isPrefixed)
-    const byName = isPrefix ? prefixes : literals
-    const before = byName.get(name)
-    const all = before?.concat(acls) ?? acls
-    const after = removed.size === 0 ? all : all.filter(acl => !removed.has(acl))
-    if (after.length > 0) byName.set(name, after)
-    else byName.delete(name)
+    const difference = updateEntry(isPrefix ? prefixes : literals, name, acls, removed)
     if (!isPrefix) continue
-    const difference = Number(after.length > 0) - Number(before !== undefined)
     const count = (prefixLengths.get(name.length) ?? 0) + difference
     if (count > 0) prefixLengths.set(name.length, count)
     else prefixLengths.delete(name.length)
@@ -158,8 +170,8 @@ export class Authorizer {
       this.#aclsOn(resourceType, allow.resourceName).some(acls =>
         acls.some(acl => isDeny(acl) && applies(acl) && !isNarrower(acl, allow)),
       )
-    return [patterns.literals, patterns.prefixes].some(byName =>
-      byName.some(acls => acls.some(acl => applies(acl) && !isOverriddenByDeny(acl))),
+    return [principal, wildcardPrincipal].some(each =>
+      patterns.byPrincipal.get(each)?.some(acl => applies(acl) && !isOverriddenByDeny(acl)),
     )
   }
 
@@ -178,6 +190,8 @@ export class Authorizer {
       const patterns = copyPatterns(this.#byType.get(type))
       for (const acls of (yield* groupInSteps(changed, isPrefixed)).values())
         yield* updatePatterns(patterns, acls, removedSet)
+      for (const [principal, acls] of yield* groupInSteps(changed, acl => acl.principal))
+        yield void updateEntry(patterns.byPrincipal, principal, acls, removedSet)
       this.#byType.set(type, patterns)
     }
   }

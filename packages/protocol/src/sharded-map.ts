@@ -25,10 +25,6 @@ export class ShardedMap<Value> {
     return this.#shards[shardOf(key)]?.get(key)
   }
 
-  some(predicate: (value: Value) => boolean): boolean {
-    return this.#shards.some(shard => shard !== undefined && [...shard.values()].some(predicate))
-  }
-
   set(key: string, value: Value): void {
     this.#writableShard(key).set(key, value)
   }

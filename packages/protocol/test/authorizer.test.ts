@@ -1,3 +1,4 @@
+import { runToCompletion } from '@trimaran/common'
 import { expect, test } from 'vitest'
 import {
   aclOperations,
@@ -125,4 +126,23 @@ test.for([
   [['allow write *', 'deny write a…'], closed, true],
 ] as const)('WRITE on any topic with %j and %j: %s', ([acls, settings, isAllowed]) => {
   expect(authorizerOf(acls, settings).allowsOnAny(question('write -'))).toBe(isAllowed)
+})
+
+test("a check for any topic reads no other principal's ACLs, and follows changes", () => {
+  let readCount = 0
+  const others = Array.from({ length: 1000 }, (_, index) =>
+    Object.defineProperty(acl(`allow write t${index}`), 'principal', {
+      get: () => (readCount++, 'User:bob'),
+    }),
+  )
+  const before = new Authorizer(others, closed)
+  readCount = 0
+  expect([before.allowsOnAny(question('write -')), readCount]).toEqual([false, 0])
+  for (const principal of ['User:alice', 'User:*']) {
+    const own = acl('allow write a', { principal })
+    const granted = runToCompletion(before.withChanges([own], []))
+    const revoked = runToCompletion(granted.withChanges([], [own]))
+    const decisions = [before, granted, revoked].map(each => each.allowsOnAny(question('write -')))
+    expect(decisions).toEqual([false, true, false])
+  }
 })

@@ -1,4 +1,4 @@
-import { randomUuid, type Uuid } from '@trimaran/common'
+import { must, randomUuid, scanInSteps, type Steps, type Uuid } from '@trimaran/common'
 import {
   aclFilterProblem,
   aclKey,
@@ -9,7 +9,7 @@ import {
   exactResourceNameOf,
   subnetProblem,
 } from '@trimaran/metadata'
-import type { Acl, ControllerRequests, MetadataRecord } from '@trimaran/metadata'
+import type { Acl, CallOutcome, ControllerRequests, MetadataRecord } from '@trimaran/metadata'
 import {
   type Cluster,
   type Decision,
@@ -26,18 +26,18 @@ type Creation = ControllerRequests['createAcls']
 type Deletion = ControllerRequests['deleteAcls']
 
 /**
- * Limits filter-to-ACL comparisons per request. At about 20 ns each, they block the event loop for
- * up to 40 ms.
+ * Limits filter-to-ACL comparisons per request. At about 20 ns each, they delay the controller's
+ * other operations by up to 40 ms.
  */
 const comparisonsMax = 2_000_000
 
 /** With the first subnet, the cluster begins to enforce subnets, or the whole request fails. */
-export function createAcls(
+export function* createAcls(
   cluster: Cluster,
   { acls }: Creation['request'],
-): Decision<Creation['response']> {
+): Steps<Decision<Creation['response']>> {
   const { image } = cluster
-  const { records, response } = storeAcls(
+  const { records, response } = yield* storeAcls(
     cluster,
     acls,
     acl => aclProblem(acl) ?? subnetProblem(acl),
@@ -54,39 +54,52 @@ export function createAcls(
     : { records: all, response }
 }
 
+type StoredAcl = readonly [Uuid, Acl]
+
+function* aclsNamed({ image, index }: Cluster, resourceName: string): Iterable<StoredAcl> {
+  for (const id of index.aclIdsNamed(resourceName))
+    yield [id, must(image.acls.get(id), 'an indexed ACL')]
+}
+
 /** Storing an ACL that already exists succeeds without writing a record. */
-export function storeAcls(
-  { image, random }: Cluster,
+export function* storeAcls(
+  cluster: Cluster,
   acls: readonly Acl[],
   problemOf: (acl: Acl) => string | null = aclProblem,
-): Decision<Creation['response']> {
+): Steps<Decision<Creation['response']>> {
   if (acls.length > recordsPerOperationMax) return rejectRequest(tooManyRecords)
-  const names = new Set(acls.map(acl => acl.resourceName))
+  const { image, random } = cluster
+  const principals = new Set(acls.map(acl => acl.principal))
   const existingKeys = new Set<string>()
-  for (const acl of image.acls.values())
-    if (names.has(acl.resourceName)) existingKeys.add(aclKey(acl))
+  for (const name of new Set(acls.map(acl => acl.resourceName))) {
+    yield* scanInSteps(aclsNamed(cluster, name), ([, acl]) => {
+      if (principals.has(acl.principal)) existingKeys.add(aclKey(acl))
+    })
+    if (acls.length > 1) yield
+  }
   const records: MetadataRecord[] = []
-  const results = acls.map(acl => {
+  const store = (acl: Acl): CallOutcome => {
     const problem = problemOf(acl)
     if (problem !== null) return failure('INVALID_REQUEST', problem)
     const key = aclKey(acl)
     if (!existingKeys.has(key)) records.push({ kind: 'acl', id: randomUuid(random), ...acl })
     existingKeys.add(key)
     return success
-  })
+  }
+  const results: CallOutcome[] = []
+  yield* scanInSteps(acls, acl => results.push(store(acl)))
   if (image.acls.size + records.length > securityItemsMax)
     return rejectRequest(tooManyItems('ACLs'))
   return { records, response: { ...success, results } }
 }
 
 /** An ACL that matches several filters is in the result of each, and is removed once. */
-export function deleteAcls(
-  { image }: Cluster,
+export function* deleteAcls(
+  cluster: Cluster,
   { filters }: Deletion['request'],
-): Decision<Deletion['response']> {
+): Steps<Decision<Deletion['response']>> {
   if (filters.length > recordsPerOperationMax) return rejectRequest(tooManyRecords)
-  const all = [...image.acls]
-  const byName = Map.groupBy(all, ([, acl]) => acl.resourceName)
+  const candidatesByName = new Map<string | null, StoredAcl[]>()
   const removed = new Set<Uuid>()
   const results: Deletion['response']['results'][number][] = []
   let comparisonCount = 0
@@ -98,14 +111,24 @@ export function deleteAcls(
       continue
     }
     const name = exactResourceNameOf(filter)
-    const candidates = name === null ? all : (byName.get(name) ?? [])
+    const candidates = candidatesByName.get(name) ?? []
+    // Filters share a list, because reading an ACL from the image takes longer than comparing it.
+    if (!candidatesByName.has(name)) {
+      const stored = name === null ? cluster.image.acls : aclsNamed(cluster, name)
+      yield* scanInSteps(stored, entry => candidates.push(entry))
+      candidatesByName.set(name, candidates)
+    }
     comparisonCount += candidates.length
     if (comparisonCount > comparisonsMax) return rejectRequest(tooManyFilters)
-    const matching = candidates.filter(([, acl]) => matchesAcl(filter, acl))
-    matchCount += matching.length
+    const acls: Acl[] = []
+    yield* scanInSteps(candidates, ([id, acl]) => {
+      if (!matchesAcl(filter, acl) || ++matchCount > recordsPerOperationMax) return
+      removed.add(id)
+      acls.push(acl)
+    })
     if (matchCount > recordsPerOperationMax) return rejectRequest(tooManyMatches)
-    for (const [id] of matching) removed.add(id)
-    results.push({ ...success, acls: matching.map(([, acl]) => acl) })
+    results.push({ ...success, acls })
+    if (filters.length > 1) yield
   }
   const records = [...removed].map((id): MetadataRecord => ({ kind: 'removeAcl', id }))
   return { records, response: { ...success, results } }

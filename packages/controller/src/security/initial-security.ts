@@ -2,6 +2,7 @@
  * Bootstraps the users and ACLs from a node's configuration. Each kind is written only once per
  * cluster.
  */
+import { runToCompletion } from '@trimaran/common'
 import type { ControllerRequests, MetadataRecord, CallOutcome } from '@trimaran/metadata'
 import { createAcls } from './acls.ts'
 import {
@@ -38,7 +39,7 @@ export function recordInitialSecurity(
     }
   }
   if (acls.length > 0 && !initialized.includes('acls')) {
-    const { records: created, response } = createAcls(cluster, { acls })
+    const { records: created, response } = runToCompletion(createAcls(cluster, { acls }))
     const { errorCode, errorMessage } = response.results.find(isFailure) ?? response
     if (isFailure({ errorCode, errorMessage }))
       return { records: [], response: { errorCode, errorMessage } }

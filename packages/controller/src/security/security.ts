@@ -1,3 +1,4 @@
+import type { Steps } from '@trimaran/common'
 import { securityFormatVersion, securityUnsupportedMessage } from '@trimaran/metadata'
 import type { ControllerRequests, SecurityCall } from '@trimaran/metadata'
 import { createAcls, deleteAcls } from './acls.ts'
@@ -14,7 +15,9 @@ import { alterScramCredentials } from './scram-credentials.ts'
 type Decide<K extends SecurityCall> = (
   cluster: Cluster,
   request: ControllerRequests[K]['request'],
-) => Decision<ControllerRequests[K]['response']>
+) =>
+  | Decision<ControllerRequests[K]['response']>
+  | Steps<Decision<ControllerRequests[K]['response']>>
 
 const decisions: { readonly [K in SecurityCall]: Decide<K> } = {
   createAcls,
@@ -41,13 +44,14 @@ const unsupportedFormatResponse = {
  * Dispatches a request that writes security records. It is rejected until the cluster has upgraded
  * from format 1, because nodes that only support that format would exit on such a record.
  */
-export function decideSecurity<K extends SecurityCall>(
+export function* decideSecurity<K extends SecurityCall>(
   cluster: Cluster,
   kind: K,
   request: ControllerRequests[K]['request'],
-): Decision<ControllerRequests[SecurityCall]['response']> {
+): Steps<Decision<ControllerRequests[SecurityCall]['response']>> {
   if (cluster.image.formatVersion < securityFormatVersion)
     return { records: [], response: unsupportedFormatResponse }
   const decide: Decide<K> = decisions[kind]
-  return decide(cluster, request)
+  const decision = decide(cluster, request)
+  return 'records' in decision ? decision : yield* decision
 }

@@ -6,7 +6,7 @@
  * `restoreMetadata` is also used in an "adoption", when a cluster catches up with its own bucket
  * after `quorum recover`. It then only adds partitions that the recovered metadata lacks.
  */
-import { ClusterError } from '@trimaran/common'
+import { ClusterError, runToCompletion } from '@trimaran/common'
 import {
   type CallOutcome,
   configKey,
@@ -154,7 +154,7 @@ function missingRecords(cluster: Cluster, bytes: Uint8Array): Result {
   // The ACLs keep their original IDs, because the ACLs that `quorum recover` adds to lock down a
   // cluster are recognized by ID.
   const acls = missing.filter(record => record.kind === 'acl')
-  const created = storeAcls(cluster, acls)
+  const created = runToCompletion(storeAcls(cluster, acls))
   const rejection = [created.response, ...created.response.results].find(isFailure)
   const others = missing.filter(({ kind }) => kind !== 'acl')
   return rejection ?? withFormatUpgrade(cluster.image, [...created.records, ...others])

@@ -93,7 +93,7 @@ export const createEditor = <K extends MapKey, V>(map: ImageMap<K, V>): MapEdito
 export function compareMaps<K extends MapKey, V>(
   before: ImageMap<K, V>,
   after: ImageMap<K, V>,
-  listener: DifferenceListener<V>,
+  listener: DifferenceListener<K, V>,
 ): void {
   if (before !== after) persistent(before).compare(persistent(after), listener)
 }

@@ -86,12 +86,12 @@ const slotAt = <K, V>({ bitmap, slots }: Branch<K, V>, bit: number): Slot<K, V> 
   (bitmap & bit) === 0 ? undefined : slots[rank(bitmap, bit)]
 
 /** The value is undefined on the side where the key is missing. */
-export type DifferenceListener<V> = (before: V | undefined, after: V | undefined) => void
+export type DifferenceListener<K, V> = (before: V | undefined, after: V | undefined, key: K) => void
 
 function compareSlots<K, V>(
   before: Slot<K, V> | undefined,
   after: Slot<K, V> | undefined,
-  listener: DifferenceListener<V>,
+  listener: DifferenceListener<K, V>,
 ): void {
   if (before === after) return
   if (before?.kind === 'branch' && after?.kind === 'branch') {
@@ -104,16 +104,16 @@ function compareSlots<K, V>(
   const unmatched = new Map<K, V>()
   for (const { key, value } of before ? leavesOf(before) : []) unmatched.set(key, value)
   for (const { key, value } of after ? leavesOf(after) : []) {
-    if (unmatched.get(key) !== value) listener(unmatched.get(key), value)
+    if (unmatched.get(key) !== value) listener(unmatched.get(key), value, key)
     unmatched.delete(key)
   }
-  for (const value of unmatched.values()) listener(value, undefined)
+  for (const [key, value] of unmatched) listener(value, undefined, key)
 }
 
 const emptyBranch: Branch<never, never> = { kind: 'branch', owner: null, bitmap: 0, slots: [] }
 
 function* compareSlotsInSteps<K, V>(
-  listener: DifferenceListener<V>,
+  listener: DifferenceListener<K, V>,
   before: Slot<K, V> = emptyBranch,
   after: Slot<K, V> = emptyBranch,
 ): Steps {
@@ -189,12 +189,12 @@ export class PersistentMap<K extends MapKey, V> extends TrieMap<K, V> {
   }
 
   /** Reports each key whose value is a different object in `other`. Shared branches are skipped. */
-  compare(other: PersistentMap<K, V>, listener: DifferenceListener<V>): void {
+  compare(other: PersistentMap<K, V>, listener: DifferenceListener<K, V>): void {
     compareSlots(this.root, other.root, listener)
   }
 
   /** Works like `compare`, with about one step per difference. */
-  compareInSteps(other: PersistentMap<K, V>, listener: DifferenceListener<V>): Steps {
+  compareInSteps(other: PersistentMap<K, V>, listener: DifferenceListener<K, V>): Steps {
     return compareSlotsInSteps(listener, this.root, other.root)
   }
 

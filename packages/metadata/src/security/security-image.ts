@@ -114,20 +114,23 @@ export class MutableSecurityImage implements SecurityImage {
   }
 }
 
-/** Returns the records that rebuild the image's security state, in a deterministic order. */
+/**
+ * Returns the records that rebuild the image's security state. The maps already iterate in a
+ * deterministic order, and sorting 100,000 entries would block the event loop.
+ */
 export function* securityRecords(image: SecurityImage): Iterable<SecurityRecord> {
   for (const subject of image.initialized) yield { kind: 'initialized', subject }
-  for (const [id, acl] of sorted(image.acls)) yield { kind: 'acl', id, ...acl }
+  for (const [id, acl] of image.acls) yield { kind: 'acl', id, ...acl }
   if (image.scramDecoyKey !== null) yield { kind: 'scramDecoyKey', key: image.scramDecoyKey }
-  for (const [user, credentials] of sorted(image.scramCredentials)) {
+  for (const [user, credentials] of image.scramCredentials) {
     for (const [mechanism, credential] of credentials) {
       yield { kind: 'scramCredential', user, mechanism, ...credential }
     }
   }
-  for (const [, { entity, values }] of sorted(image.clientQuotas)) {
+  for (const [, { entity, values }] of image.clientQuotas) {
     for (const [key, value] of values) yield { kind: 'clientQuota', entity, key, value }
   }
-  for (const [, token] of sorted(image.delegationTokens)) {
+  for (const [, token] of image.delegationTokens) {
     yield { kind: 'delegationToken', ...token }
   }
 }
