@@ -3,7 +3,7 @@ import { ManualThreads, runOnClones } from '@trimaran/common/testing/manual-thre
 import { flushMicrotasks } from '@trimaran/common/testing/sim-clock'
 import { BATCH_OVERHEAD, encodeBatch, updateCrc } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
-import { digestKeys, keyWords } from '../src/compaction/batch-jobs.ts'
+import { digestKeys, rewriteBatches } from '../src/compaction/batch-jobs.ts'
 import { Bench, errorWith, headersIn } from '@trimaran/test-support/log/fixtures'
 
 const timestampMs = 1_700_000_000_000
@@ -77,10 +77,29 @@ test('truncating a log while a worker has its batches aborts the pass and discar
   expect(hasCopy()).toBe(false)
 })
 
-test('the keys of a step that decompresses to many records are returned in parts', async () => {
-  const many = batchOf(Array(33_000).fill('a'), 'zstd')
-  const { data } = digestKeys.run({ data: { secret }, bytes: [many, many, many] })
-  expect([data.batchCount, data.words.length]).toEqual([2, 66_000 * keyWords])
+test.each([
+  // The step that finds a segment changed also begins to copy it, and so reads 4,500 records twice.
+  ['small records', () => batchOf(Array(500).fill('a'), 'gzip'), 9000],
+  ['compressed data', random => batchOf([random.bytes(20_000)], 'gzip'), 7],
+])('a step processes a bounded amount of %s', (_, createBatch, recordCountMax) => {
+  const random = new Prng(1)
+  const batches = Array.from({ length: 40 }, () => createBatch(random))
+  const pass = passOf(benchWith(batches, {}))
+  const batchBytes = batches[0].length
+  const recordsPerBatch = headersIn(batches[0])[0].recordCount
+  let stepBytesMax = 0
+  for (let before = 0; pass.step(); before = pass.processedBytes)
+    stepBytesMax = Math.max(stepBytesMax, pass.processedBytes - before)
+  expect(Math.round(stepBytesMax / batchBytes) * recordsPerBatch).toBeLessThanOrEqual(
+    recordCountMax,
+  )
+})
+
+test('a batch with the records of several steps is left to a worker thread', async () => {
+  const [few, many] = [4000, 33_000].map(count => batchOf(Array(count).fill('a'), 'zstd'))
+  expect(digestKeys.runBriefly({ data: { secret }, bytes: [few] }).data.batchCount).toBe(1)
+  expect(digestKeys.runBriefly({ data: { secret }, bytes: [many] })).toBe(null)
+  expect(rewriteBatches.runBriefly({ data: [], bytes: [many] })).toBe(null)
   const bench = benchWith([many, many, batchOf(['b', 'a', 'b'])], { threads: otherThreads() })
   for (const pass = passOf(bench); await pass.stepAsync(););
   expect(headersIn(bench.readAll())).toMatchObject([{ baseOffset: 66_000, recordCount: 2 }])

@@ -45,6 +45,20 @@ test('the table grows with its keys up to its bound, at 25 bytes a key, and forg
   expect(table.firstSupersededOffset).toBe(base + 5)
 })
 
+test('the shards of a table do not all grow in the same step of a pass', () => {
+  const table = new OffsetMap(32 * 512 * 1024)
+  const keysPerStep = 4096
+  let growthMax = 0
+  for (let count = 0; count < 50 * keysPerStep;) {
+    const before = table.sizeBytes
+    do table.set(...keyOf(count), count)
+    while (++count % keysPerStep !== 0)
+    growthMax = Math.max(growthMax, table.sizeBytes - before)
+  }
+  expect(table.sizeBytes).toBeGreaterThan(31 * 512 * 1024)
+  expect(growthMax).toBeLessThan(table.sizeBytes / 6)
+})
+
 test('a table of repeated keys takes ten times the keys in the same memory, and misses no repeat', () => {
   const bytesMax = 512 * 1024
   const table = new OffsetMap(bytesMax)

@@ -18,11 +18,20 @@ import { SipHash } from './sip-hash.ts'
  * `max.message.bytes`, but that setting may have been much larger at the time.
  */
 const decompressedBytesMax = 1024 ** 3
+
+/** The work of one step of a pass. It occupies a thread for about 10 ms at most. */
+export const stepWorkMax = 1024 * 1024
+
 /**
- * A job starts no new batch after this many records. Their digests take 1.5 MB, and the pass needs
- * a few milliseconds to process them.
+ * Estimates the work of compacting a batch, in bytes of large uncompressed records. A step
+ * therefore has up to 4,096 records, or 128 KiB of compressed data.
  */
-const recordsPerJobMax = 64 * 1024
+export const workOf = ({ sizeBytes, recordCount, compression }: BatchHeader): number =>
+  Math.max(compression === 'none' ? sizeBytes : 8 * sizeBytes, 256 * recordCount)
+
+/** A step cannot end inside a batch, so a very large batch needs a worker thread. */
+const isBrief = (batches: readonly Uint8Array[]): boolean =>
+  batches.reduce((sum, batch) => sum + workOf(readBatchHeader(batch, 0)), 0) <= 2 * stepWorkMax
 
 /** Six words per record of a batch: the key digest (four words), the offset delta and the kind. */
 export type BatchKeys = Int32Array
@@ -56,10 +65,10 @@ export const digestKeys: Job<{ readonly secret: Uint8Array }, DigestedKeys> = {
       }
       batchCount++
       wordCount = keys.length
-      if (wordCount >= recordsPerJobMax * keyWords) break
     }
     return { data: { words: keys.words.slice(0, wordCount), batchCount }, bytes: [] }
   },
+  runBriefly: input => (isBrief(input.bytes) ? digestKeys.run(input) : null),
 }
 
 class KeyWriter {
@@ -116,6 +125,7 @@ export const rewriteBatches: Job<readonly Rewrite[], null> = {
       return reencodeBatch(readBatchHeader(batch, 0), retainedRecords, horizonMs)
     }),
   }),
+  runBriefly: input => (isBrief(input.bytes) ? rewriteBatches.run(input) : null),
 }
 
 export const decodeRecords = (batch: Uint8Array): readonly DecodedRecord[] =>

@@ -21,6 +21,8 @@ import {
   offsetDeltaWord,
   recordKinds,
   type Rewrite,
+  stepWorkMax,
+  workOf,
 } from './batch-jobs.ts'
 import { BatchJobRunner, type BatchWithHeader } from './batch-job-runner.ts'
 import {
@@ -35,14 +37,11 @@ import {
 import type { CompactionLimits, CompactionPlan } from './compaction-plan.ts'
 import { OffsetMap } from './offset-map.ts'
 
-/** Log bytes read per step. At about 100 MB/s, decoding them occupies a thread for 10 ms. */
-const stepBytesMax = 1024 * 1024
-
 export interface CompactionPass {
   /** The bytes that the pass has read and written so far. */
   readonly processedBytes: number
   /**
-   * Processes about a megabyte. Returns true if work remains.
+   * Processes up to a megabyte or a few thousand records. Returns true if work remains.
    * @throws ClusterError under the same conditions as other log operations
    */
   step(): boolean
@@ -474,7 +473,7 @@ function isMostlyDirty(sources: readonly Segment[], dirtyFrom: Offset): boolean 
 }
 
 /**
- * Reads and verifies about `stepBytesMax` of batches. A rewritten batch gets a new checksum and
+ * Reads and verifies the batches of one step. A rewritten batch gets a new checksum and
  * index entry, which would hide existing corruption permanently.
  */
 function* readStep(
@@ -484,10 +483,12 @@ function* readStep(
 ): ReadTask<{ readonly batches: readonly BatchWithHeader[]; readonly endPosition: number }> {
   const batches: BatchWithHeader[] = []
   let endPosition = position
+  let work = 0
   yield* segment.scan({ from: position, minOffset }, batch => {
     batches.push({ header: batch.header, bytes: batch.bytes() })
     endPosition += batch.header.sizeBytes
-    return endPosition - position < stepBytesMax
+    work += workOf(batch.header)
+    return work < stepWorkMax
   })
   return { batches, endPosition }
 }

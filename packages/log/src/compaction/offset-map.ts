@@ -22,6 +22,11 @@ const shardBytesMax = 512 * 1024
  * shard's size.
  */
 const growthFactor = 4
+/**
+ * Keys are spread evenly, so all shards would grow in the same step of a pass. Each therefore grows
+ * at its own load factor, between this one and `loadMax`.
+ */
+const growthLoadMin = 0.6
 const firstSlotCountMin = 16
 /**
  * The fraction of the memory given to the Bloom filter. A key then takes 2.5 B, including false
@@ -37,6 +42,7 @@ const forecastFractionMin = 1 / 8
 interface Shard {
   slots: Int32Array
   keyCount: number
+  readonly growthLoad: number
   /** A Bloom filter of the keys seen so far. Set only when the table stores just repeated keys. */
   filter: Int32Array | null
 }
@@ -61,9 +67,10 @@ export class OffsetMap {
     const shardCount = Math.max(1, Math.ceil(bytesMax / shardBytesMax))
     this.#slotCountMax = Math.max(2, Math.floor(bytesMax / shardCount / slotBytes))
     const none = new Int32Array(0)
-    this.#shards = Array.from({ length: shardCount }, () => ({
+    this.#shards = Array.from({ length: shardCount }, (_, index) => ({
       slots: none,
       keyCount: 0,
+      growthLoad: loadMax - ((loadMax - growthLoadMin) * index) / shardCount,
       filter: null,
     }))
   }
@@ -125,7 +132,8 @@ export class OffsetMap {
       // The filter does not store the offset of the earlier occurrence.
       this.firstSupersededOffset = baseOffset
     }
-    const hasCapacity = hasCapacityIn(shard) || this.#grow(shard)
+    const hasCapacity =
+      hasCapacityIn(shard, shard.growthLoad) || this.#grow(shard) || hasCapacityIn(shard, loadMax)
     const { slots } = shard
     const wordIndex = findSlot(slots, words, from)
     const previous = slots[wordIndex + 4] as number
@@ -175,8 +183,8 @@ export class OffsetMap {
   }
 }
 
-const hasCapacityIn = ({ slots, keyCount }: Shard): boolean =>
-  (keyCount + 1) * slotWords <= slots.length * loadMax
+const hasCapacityIn = ({ slots, keyCount }: Shard, load: number): boolean =>
+  (keyCount + 1) * slotWords <= slots.length * load
 
 /**
  * Adds a key, and returns true if it was definitely absent. Its four bits are in one word, so this
