@@ -180,7 +180,7 @@ export class NodeHost {
     void started.promise.then(built => {
       node = built
     })
-    const tls = await openTlsListeners(config, namedLogger(logEvent, 'network'))
+    const tls = await openTlsListeners(config, namedLogger(logEvent, 'network'), clock)
     const { authenticator, sockets } = await openExposure(options)
     const sasl = await openSasl(options)
     // Requests that arrive before the node is built wait for it, in order.

@@ -1,4 +1,4 @@
-import { type LogEvent, type NodeId, usesTls } from '@trimaran/common'
+import { type Clock, type LogEvent, type NodeId, usesTls } from '@trimaran/common'
 import { configKey, type Image, noConfigs } from '@trimaran/metadata'
 import type { ServerConfig } from '@trimaran/config/server-config'
 import type { TlsListeners } from './tls-listeners.ts'
@@ -13,6 +13,7 @@ export async function openTlsListeners(
     jvmTrustStore,
   }: ServerConfig,
   logEvent: LogEvent,
+  clock?: Clock,
 ): Promise<TlsListeners | null> {
   const isServed = (name: string): boolean =>
     name === interNodePortListenerName || listeners.some(listener => listener.name === name)
@@ -21,7 +22,7 @@ export async function openTlsListeners(
   )
   if (protocols.size === 0) return null
   const { TlsListeners } = await import('./tls-listeners.ts')
-  return TlsListeners.open({ protocols, properties, jvmTrustStore, logEvent })
+  return TlsListeners.open({ protocols, properties, jvmTrustStore, logEvent, clock })
 }
 
 /** Passes this node's dynamic config to its listeners or links on every change. Never resolves. */

@@ -1,6 +1,12 @@
 import type { Socket } from 'node:net'
 import type { Server, TLSSocket } from 'node:tls'
-import { anonymousPrincipal, type Principal } from '@trimaran/common'
+import {
+  anonymousPrincipal,
+  type Clock,
+  type Principal,
+  schedulerOf,
+  type Steps,
+} from '@trimaran/common'
 import { canUsePrivateApi } from '@trimaran/common/private-apis'
 import { readSubjectName } from '@trimaran/security/distinguished-name'
 import { type MappingRules, principalOfCertificate } from '@trimaran/security/principal-mapping'
@@ -16,6 +22,9 @@ const handshakeRecord = 0x16
 /** OpenSSL's errors for first bytes that are not TLS. It sends no alert for them. */
 const plaintextErrors = /^ERR_SSL_(?:WRONG_VERSION_NUMBER|HTTP_REQUEST|HTTPS_PROXY_REQUEST)$/
 const subjectCharsMax = 256
+/** OpenSSL accepts a certificate chain of up to 100 KiB, and the other messages are small. */
+const handshakeBytesMax = 256 * 1024
+const inputCheckIntervalMs = 20
 
 export interface SecuredConnection {
   readonly socket: TLSSocket
@@ -33,6 +42,7 @@ export interface TlsHandshakesOptions {
   readonly rules: MappingRules | null
   readonly timeoutMs: number
   readonly logger: RateLimitedLogger
+  readonly clock: Clock
 }
 
 interface Handshake {
@@ -50,7 +60,10 @@ export class TlsHandshakes {
   readonly #server: Server
   readonly #usesParent = canUsePrivateApi('tls-parent')
   readonly #open = new WeakMap<Socket, Handshake>()
+  /** Unlike `#open`, it omits closed sockets, whose errors are reported after they close. */
+  readonly #inProgress = new Set<Handshake>()
   readonly #byAddressPair = new Map<string, Socket>()
+  #nextInputCheckMs = 0
 
   constructor(options: TlsHandshakesOptions) {
     this.#options = options
@@ -62,6 +75,16 @@ export class TlsHandshakes {
     })
     this.#server.on('secureConnection', socket => this.#verifyClient(socket))
     this.#server.on('tlsClientError', (error, socket) => this.#onHandshakeError(error, socket))
+    // Signing a handshake takes a millisecond with an RSA key, and hundreds of ClientHello messages
+    // can arrive together. This event is Node's only way to delay a reply that does not depend on
+    // SNI. It needs a session ID, which clients send if they support TLS 1.3.
+    const job = { name: 'TLS handshake', isQueued: true }
+    this.#server.on('resumeSession', (_id, proceed) =>
+      schedulerOf(options.clock).start(
+        job,
+        this.#replyToHello(() => void proceed(null, null)),
+      ),
+    )
   }
 
   get material(): TlsMaterial {
@@ -86,6 +109,7 @@ export class TlsHandshakes {
     // Node's `handshakeTimeout` restarts with each byte received.
     const deadline = setTimeout(() => reject('TLS handshake timed out', { deadlineMs }), deadlineMs)
     const end = (secured: SecuredConnection | null): void => {
+      this.#inProgress.delete(handshake)
       if (pair !== null) this.#byAddressPair.delete(pair)
       clearTimeout(deadline)
       socket.off('close', closed)
@@ -95,6 +119,7 @@ export class TlsHandshakes {
     const handshake = { socket, reject, succeed: end }
     const start = (): void => {
       this.#open.set(socket, handshake)
+      this.#inProgress.add(handshake)
       this.#server.emit('connection', socket)
     }
     const peek = (): void => {
@@ -123,6 +148,23 @@ export class TlsHandshakes {
     // The inter-node port may have peeked at the first bytes already, and `readable` does not fire
     // for them again.
     peek()
+  }
+
+  *#replyToHello(proceed: () => void): Steps {
+    this.#rejectExcessiveInput()
+    yield proceed()
+  }
+
+  /** Node buffers without limit what a client sends while its handshake is delayed. */
+  #rejectExcessiveInput(): void {
+    const nowMs = this.#options.clock.monotonicMs()
+    if (nowMs < this.#nextInputCheckMs) return
+    this.#nextInputCheckMs = nowMs + inputCheckIntervalMs
+    for (const handshake of this.#inProgress) {
+      const { bytesRead } = handshake.socket
+      if (bytesRead > handshakeBytesMax)
+        handshake.reject('TLS handshake is too large', { bytesRead, handshakeBytesMax })
+    }
   }
 
   #verifyClient(socket: TLSSocket): void {

@@ -2,6 +2,7 @@ import type { X509Certificate } from 'node:crypto'
 import type { Socket } from 'node:net'
 import {
   assert,
+  type Clock,
   ClusterError,
   type LogEvent,
   type SecurityProtocol,
@@ -24,7 +25,8 @@ import {
 import { parseMappingRules } from '@trimaran/security/principal-mapping'
 import { type Settings, createSettingsLookup } from '@trimaran/security/settings'
 import { haveFilesChanged, loadTls, type TlsMaterial } from '@trimaran/security/tls-options'
-import { systemClock } from '@trimaran/runtime/clock'
+import { createSystemClock, systemClock } from '@trimaran/runtime/clock'
+import { realTimers } from '@trimaran/runtime/real-timers'
 import { RateLimitedLogger } from '../rate-limited-logger.ts'
 import { type HandshakeDone, TlsHandshakes } from './tls-handshakes.ts'
 
@@ -35,6 +37,8 @@ const defaultHandshakeMaxMs = 10_000
  */
 const defaultPollIntervalMs = 10_000
 const expiryWarningIntervalMs = 24 * 60 * 60 * 1000
+/** A node in a test process must complete handshakes while the test uses fake timers. */
+const realClock = createSystemClock(realTimers)
 
 type Properties = ReadonlyMap<string, string>
 
@@ -44,6 +48,8 @@ export interface TlsListenersOptions {
   readonly properties: Properties
   readonly jvmTrustStore?: JvmTrustStore | undefined
   readonly logEvent: LogEvent
+  /** Handshakes are jobs of this clock's scheduler. */
+  readonly clock?: Clock | undefined
   readonly handshakeMaxMs?: number
   readonly pollIntervalMs?: number
 }
@@ -261,6 +267,7 @@ export class TlsListeners {
       rules,
       timeoutMs,
       logger: this.#logger,
+      clock: this.#options.clock ?? realClock,
     })
     this.#states.set(listenerName, { handshakes, storeConfigs, problem: null })
   }
