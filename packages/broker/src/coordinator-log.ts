@@ -46,6 +46,9 @@ export class ReplicatedLog implements OffsetsLog {
   readonly #options: ReplicatedLogOptions
   #unsubscribe: (() => void) | undefined
   #stopped = false
+  /** Every write needs the limit, which changes only with the metadata's configs. */
+  #batchLimit: { readonly configs: Image['configs']; readonly maxMessageBytes: number } | null =
+    null
 
   constructor(topic: string, options: ReplicatedLogOptions) {
     this.#topic = topic
@@ -85,13 +88,12 @@ export class ReplicatedLog implements OffsetsLog {
     if (batch.length > this.batchBytesMax()) {
       return { kind: 'rejected', errorCode: errorCodes.MESSAGE_TOO_LARGE }
     }
-    const target = { topicId, partition, leaderEpoch }
+    const header = readBatchHeader(batch, 0)
+    const target = { topicId, partition, leaderEpoch, batch, header }
     const results = this.#options.replicas.produces.appendOrDelay({
       acks: -1,
       timeoutMs: null,
-      partitions: [
-        { ...target, batch, header: readBatchHeader(batch, 0), ...(guard && { guard }) },
-      ],
+      partitions: [guard === undefined ? target : { ...target, guard }],
     })
     const toAppendOutcome = ([result]: readonly AppendResult[]): AppendOutcomeOrPromise =>
       result === undefined ? { kind: 'unknown' } : this.#classifyAppendResult(target, result)
@@ -100,7 +102,12 @@ export class ReplicatedLog implements OffsetsLog {
 
   batchBytesMax(): number {
     const { image, config } = this.#options
-    return effectiveTopicConfig(image(), config.properties, this.#topic).maxMessageBytes
+    const { configs } = image()
+    if (this.#batchLimit?.configs !== configs) {
+      const { maxMessageBytes } = effectiveTopicConfig(image(), config.properties, this.#topic)
+      this.#batchLimit = { configs, maxMessageBytes }
+    }
+    return this.#batchLimit.maxMessageBytes
   }
 
   async appendMarker(
@@ -140,7 +147,13 @@ export class ReplicatedLog implements OffsetsLog {
         // Without an offset, the batch was never appended. With one, it is in the log and may still
         // commit.
         if (baseOffset < 0) return { kind: 'rejected', errorCode }
-        return this.#awaitOutcome({ ...target, baseOffset, endOffset: lastOffset + 1 })
+        return this.#awaitOutcome({
+          topicId: target.topicId,
+          partition: target.partition,
+          leaderEpoch: target.leaderEpoch,
+          baseOffset,
+          endOffset: lastOffset + 1,
+        })
     }
   }
 

@@ -153,7 +153,8 @@ export class GroupCoordinator {
         return
       }
       shard.enqueue(groupId, {
-        ...conditions,
+        waitsForWrites: conditions.waitsForWrites ?? false,
+        requester: conditions.requester,
         run: group => operate(shard, group, resolve),
         reject: errorCode => resolve(errorResponse(errorCode)),
       })

@@ -274,10 +274,19 @@ function encodeTagged(
   }
   lines.push(`${w}.uvarint(${present.length === 0 ? '0' : present.map(p => p.flag).join(' + ')})`)
   for (const { field, member, flag } of present) {
-    const inner = `w${context.nextVariableId++}`
-    lines.push(`if (${flag}) {`, `const ${inner} = new Writer()`)
-    encodeValue(context, field, member, inner)
-    lines.push(`${w}.taggedField(${field.facts.tag}, ${inner})`, '}')
+    const { wire, facts } = field
+    lines.push(`if (${flag}) {`)
+    if (typeof wire === 'string' && !variableLength.has(wire)) {
+      // The size is known, so the value needs no writer of its own.
+      lines.push(`${w}.uvarint(${facts.tag})`, `${w}.uvarint(${fixedBytes[wire]})`)
+      encodeValue(context, field, member, w)
+    } else {
+      const inner = `w${context.nextVariableId++}`
+      lines.push(`const ${inner} = new Writer()`)
+      encodeValue(context, field, member, inner)
+      lines.push(`${w}.taggedField(${facts.tag}, ${inner})`)
+    }
+    lines.push('}')
   }
 }
 

@@ -15,7 +15,7 @@ const chunkBytesMax = 64 * 1024
  * Byte arrays of at least this size are passed by reference as separate chunks, which is cheaper
  * than copying.
  */
-const passThroughBytesMin = 1024
+export const passThroughBytesMin = 1024
 
 /**
  * Maximum length of a string with an int16 prefix, as used in headers and non-flexible versions.
@@ -124,8 +124,7 @@ export class Writer {
 
   uuid(value: string): void {
     const position = this.#reserve(16)
-    const written = value.length === 22 ? this.#buffer.write(value, position, 16, 'base64url') : 0
-    if (written !== 16)
+    if (!setUuid(this.#buffer, position, value))
       throw new AssertionError(`a uuid must be 22 characters of base64url, not "${value}"`)
   }
 
@@ -239,6 +238,22 @@ export class Writer {
     return result
   }
 
+  /**
+   * Removes and returns the output so far, and the writer stays usable. This saves an allocation
+   * per message, but the result may be a view, which retains a whole chunk.
+   */
+  takeBytes(): Uint8Array {
+    const start = this.#start
+    if (this.#chunks.length === 0) {
+      this.#start = this.#position
+      return this.#buffer.subarray(start, this.#position)
+    }
+    const bytes = this.finishAsBytes()
+    this.#chunks = []
+    this.#chunksBytes = 0
+    return bytes
+  }
+
   /** Returns false, having written nothing, unless the text is short and ASCII. */
   #shortAscii(value: string, prefixBytes: 1 | 2, prefix: number): boolean {
     const { length } = value
@@ -283,6 +298,28 @@ export class Writer {
     this.#position = position + count
     return position
   }
+}
+
+const sharedDigits = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789'
+/** The value of each digit of either base64 alphabet by its character code, or else −1. */
+const digitValues = new Int8Array(128).fill(-1)
+for (const digits of [`${sharedDigits}-_`, `${sharedDigits}+/`])
+  for (let value = 0; value < 64; value++) digitValues[digits.charCodeAt(value)] = value
+
+/** Returns false if the text is not a UUID. The loop is faster than Buffer's native decoder. */
+function setUuid(bytes: Uint8Array, start: number, text: string): boolean {
+  if (text.length !== 22) return false
+  let position = start
+  let bits = 0
+  let bitCount = 0
+  for (let index = 0; index < 22; index++) {
+    const digit = digitValues[text.charCodeAt(index)] ?? -1
+    if (digit < 0) return false
+    bits = (bits << 6) | digit
+    bitCount += 6
+    if (bitCount >= 8) bytes[position++] = bits >> (bitCount -= 8)
+  }
+  return true
 }
 
 function textBytes(value: string): number {

@@ -10,6 +10,17 @@ function written(write: (writer: Writer) => void): Uint8Array {
 const read = <T>(bytes: ArrayLike<number>, of: (reader: Reader) => T): T =>
   of(new Reader(Uint8Array.from(bytes)))
 
+test('takeBytes returns each message, also one that spans chunks', () => {
+  const writer = new Writer(16)
+  const messages = [3, 20, 2000, 0, 5].map(length => new Uint8Array(length).fill(length))
+  const taken = messages.map(message => {
+    writer.int8(7)
+    writer.raw(message)
+    return writer.takeBytes()
+  })
+  expect(taken.map(bytes => [...bytes])).toEqual(messages.map(message => [7, ...message]))
+})
+
 describe('numbers', () => {
   test.each([
     [0, [0]],
@@ -161,6 +172,7 @@ describe('text', () => {
     const bytes = Uint8Array.from({ length: 16 }, (_, at) => 240 + at)
     expect(read(bytes, r => r.uuid())).toBe('8PHy8_T19vf4-fr7_P3-_w')
     expect(written(w => w.uuid('8PHy8_T19vf4-fr7_P3-_w'))).toEqual(bytes)
+    expect(() => written(w => w.uuid('é'.repeat(22)))).toThrow('a uuid must be')
     expect(() => written(w => w.uuid('short'))).toThrow('a uuid must be')
   })
 })

@@ -6,7 +6,7 @@
 import { errorCodes } from '@trimaran/protocol'
 import { RecentArrivals } from '../shard/recent-arrivals.ts'
 import type { PreparedCommit } from './prepared-commit.ts'
-import { encodeGroupBatch, encodeGroupRecord, type GroupRecord } from './records.ts'
+import { encodeGroupRecords, type GroupRecord } from './records.ts'
 
 type OnComplete = (errorCode: number) => void
 type Offsets = Pick<PreparedCommit, 'records' | 'batch'>
@@ -50,7 +50,7 @@ export class CommitOrder {
       append(written, errorCode => {
         write.errorCode ??= errorCode
         onAppended(errorCode)
-        for (const waiter of write.waiters?.splice(0) ?? []) waiter()
+        if (write.waiters !== undefined) for (const waiter of write.waiters.splice(0)) waiter()
       })
     }
     if (!this.#recent.hasAnyAfter(arrivedMs)) return appendAndRecord(offsets, onComplete)
@@ -72,7 +72,7 @@ export class CommitOrder {
       errorCode === errorCodes.NONE ? whenWritten([...later], onComplete) : onComplete(errorCode)
     const [first] = records
     if (first?.kind !== 'offset' || first.value === null) return onAppended(errorCodes.NONE)
-    const batch = encodeGroupBatch(records.map(encodeGroupRecord), first.value.commitTimestampMs)
+    const batch = encodeGroupRecords(records, first.value.commitTimestampMs)
     appendAndRecord({ records, batch }, onAppended)
   }
 

@@ -1,5 +1,5 @@
 import { emptyBytes, type Pace, type Steps } from '@trimaran/common'
-import { errorCodes, fitsShortString } from '@trimaran/protocol'
+import { errorCodes, fitsShortString, Writer } from '@trimaran/protocol'
 import type { GroupConfig } from '../config.ts'
 import type { CommitOffsetsRequest, TopicErrors, TransactionalCommitRequest } from '../requests.ts'
 import type { EncodedRecord } from '../shard/stored-state.ts'
@@ -30,6 +30,7 @@ export function* prepareCommit(
   const records: GroupRecord[] = []
   const encoded: EncodedRecord[] = []
   const topics: TopicErrors[] = []
+  const writer = new Writer()
   let sizeBytes = 0
   const { groupId } = request
   const retentionMs = 'retentionTimeMs' in request ? request.retentionTimeMs : -1
@@ -53,10 +54,10 @@ export function* prepareCommit(
         metadata: metadata ?? '',
         commitTimestampMs: nowMs,
         expireTimestampMs: retentionMs < 0 ? -1 : nowMs + retentionMs,
-        ...(topicId === undefined ? {} : { topicId }),
+        topicId,
       }
       const record: GroupRecord = { kind: 'offset', groupId, topic: name, partition, value }
-      const bytes = encodeGroupRecord(record)
+      const bytes = encodeGroupRecord(record, writer)
       sizeBytes += bytes.key.length + (bytes.value?.length ?? 0)
       if (sizeBytes > batchBytesMax) return null
       records.push(record)

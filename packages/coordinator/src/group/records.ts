@@ -1,19 +1,16 @@
 import { type LeaderEpoch, type Offset, type TopicId, zeroUuid } from '@trimaran/common'
 import {
-  codecOf,
   decodeConsumerOffsetsKey,
   decodeGroupMetadataValue,
   decodeOffsetCommitValue,
-  type Encodable,
   encodeBatch,
   encodeGroupMetadataKey,
   encodeGroupMetadataValue,
   encodeOffsetCommitKey,
   encodeOffsetCommitValue,
-  offsetCommitValue,
   ProtocolError,
   Reader,
-  Writer,
+  type Writer,
 } from '@trimaran/protocol'
 import type { ModernRecord } from '../modern/group-type.ts'
 import { typeOfKey, typeOfRecord } from '../modern/group-types.ts'
@@ -40,7 +37,7 @@ export interface CommittedOffset {
   /** −1 if the broker's retention applies. Only OffsetCommit v2 to v4 can set a retention time. */
   readonly expireTimestampMs: number
   /** Distinguishes a deleted topic from a new one with the same name. Absent in old records. */
-  readonly topicId?: TopicId
+  readonly topicId?: TopicId | undefined
 }
 
 export interface GroupMetadata {
@@ -78,7 +75,11 @@ export function encodeGroupRecords(
   timestampMs: number,
   producer?: RecordProducer,
 ): Uint8Array {
-  return encodeGroupBatch(records.map(encodeGroupRecord), timestampMs, producer)
+  return encodeGroupBatch(
+    records.map(record => encodeGroupRecord(record)),
+    timestampMs,
+    producer,
+  )
 }
 
 export function encodeGroupBatch(
@@ -88,20 +89,20 @@ export function encodeGroupBatch(
 ): Uint8Array {
   return encodeBatch({
     records: records.map(({ key, value }) => ({ key, value, timestampMs })),
-    ...(producer && {
-      producerId: producer.producerId,
-      producerEpoch: producer.producerEpoch,
-      isTransactional: true,
-    }),
+    producerId: producer?.producerId ?? -1,
+    producerEpoch: producer?.producerEpoch ?? -1,
+    isTransactional: producer !== undefined,
+    isShortLived: true,
   })
 }
 
-export function encodeGroupRecord(record: GroupRecord): EncodedRecord {
+/** Offsets that are encoded with a `sharedWriter` are views of its buffer. */
+export function encodeGroupRecord(record: GroupRecord, sharedWriter?: Writer): EncodedRecord {
   switch (record.kind) {
     case 'offset':
       return {
-        key: encodeOffsetCommitKey(record.groupId, record.topic, record.partition),
-        value: record.value === null ? null : encodeOffset(record.value),
+        key: encodeOffsetCommitKey(record.groupId, record.topic, record.partition, sharedWriter),
+        value: record.value === null ? null : encodeOffset(record.value, sharedWriter),
       }
     case 'group':
       return {
@@ -113,24 +114,20 @@ export function encodeGroupRecord(record: GroupRecord): EncodedRecord {
   }
 }
 
-function encodeOffset(value: CommittedOffset): Uint8Array {
-  const { offset, leaderEpoch, metadata, commitTimestampMs, expireTimestampMs, topicId } = value
-  const common = { offset, metadata, commitTimestamp: commitTimestampMs }
-  // Only value version 1 has an expiry time, and only clients too old for leader epochs request
-  // one.
-  if (expireTimestampMs >= 0) return encodeAs(1, { ...common, expireTimestamp: expireTimestampMs })
-  if (topicId === undefined) return encodeOffsetCommitValue({ ...common, leaderEpoch })
-  return encodeAs(4, { ...common, leaderEpoch, topicId })
-}
-
-function encodeAs(
-  version: number,
-  value: Encodable<(typeof offsetCommitValue)['fields']>,
-): Uint8Array {
-  const writer = new Writer()
-  writer.int16(version)
-  codecOf(offsetCommitValue, version).encode(writer, value)
-  return writer.finishAsBytes()
+function encodeOffset(committed: CommittedOffset, sharedWriter?: Writer): Uint8Array {
+  const { offset, leaderEpoch, metadata, expireTimestampMs, topicId } = committed
+  const value = {
+    offset,
+    leaderEpoch,
+    metadata,
+    commitTimestamp: committed.commitTimestampMs,
+    expireTimestamp: expireTimestampMs,
+    topicId: topicId ?? zeroUuid,
+  }
+  // Only version 1 has an expiry time, and only clients too old for leader epochs request one. Only
+  // version 4 has a topic ID.
+  const version = expireTimestampMs >= 0 ? 1 : topicId === undefined ? 3 : 4
+  return encodeOffsetCommitValue(value, version, sharedWriter)
 }
 
 function encodeGroup(value: GroupMetadata): Uint8Array {

@@ -17,9 +17,9 @@ export interface WriteCallbacks {
 
 export interface Append extends WriteCallbacks {
   /** Appends the batch to the log immediately. */
-  start(): AppendOutcomeOrPromise
+  readonly start: () => AppendOutcomeOrPromise
   /** Applies the committed batch to the stored state. */
-  replay(): void
+  readonly replay: () => void
 }
 
 interface PendingAppend {

@@ -371,7 +371,8 @@ export abstract class Shard<Rec, KeyState> {
     queue.beginConcurrentWrite()
     let isTimedOut = false
     this.appends.add({
-      ...append,
+      start: append.start,
+      replay: append.replay,
       onTimeout: errorCode => {
         isTimedOut = true
         append.onTimeout?.(errorCode)

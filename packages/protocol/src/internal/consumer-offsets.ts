@@ -25,6 +25,7 @@ import {
   tagged,
   uuid,
 } from '../schema.ts'
+import type { Writer } from '../writer.ts'
 import { decodeVersioned, encodeVersioned } from './versioned.ts'
 
 const offsetCommitKeyVersion = 1
@@ -135,15 +136,23 @@ export const encodeOffsetCommitKey = (
   group: string,
   topic: string,
   partition: number,
+  sharedWriter?: Writer,
 ): Uint8Array =>
-  encodeVersioned(offsetCommitKey, offsetCommitKeyVersion, { group, topic, partition })
+  encodeVersioned(
+    offsetCommitKey,
+    offsetCommitKeyVersion,
+    { group, topic, partition },
+    sharedWriter,
+  )
 
 export const encodeGroupMetadataKey = (group: string): Uint8Array =>
   encodeVersioned(groupMetadataKey, groupMetadataKeyVersion, { group })
 
 export const encodeOffsetCommitValue = (
   value: Encodable<(typeof offsetCommitValue)['fields']>,
-): Uint8Array => encodeVersioned(offsetCommitValue, offsetCommitValueVersion, value)
+  version = offsetCommitValueVersion,
+  sharedWriter?: Writer,
+): Uint8Array => encodeVersioned(offsetCommitValue, version, value, sharedWriter)
 
 export const encodeGroupMetadataValue = (
   value: Encodable<(typeof groupMetadataValue)['fields']>,

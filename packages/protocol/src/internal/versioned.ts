@@ -5,15 +5,17 @@ import { Reader } from '../reader.ts'
 import { type Decoded, type Encodable, type Message, type Struct, inVersions } from '../schema.ts'
 import { Writer } from '../writer.ts'
 
+/** With `sharedWriter`, the result may be a view of its buffer, and should not be kept for long. */
 export function encodeVersioned<S extends Struct>(
   definition: Message<S>,
   version: number,
   value: Encodable<S>,
+  sharedWriter?: Writer,
 ): Uint8Array {
-  const writer = new Writer()
+  const writer = sharedWriter ?? new Writer()
   writer.int16(version)
   codecOf(definition, version).encode(writer, value)
-  return writer.finishAsBytes()
+  return sharedWriter === undefined ? writer.finishAsBytes() : writer.takeBytes()
 }
 
 /** @throws ProtocolError if the input is truncated or of a version that is not known */

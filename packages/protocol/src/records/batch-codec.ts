@@ -72,6 +72,11 @@ export interface BatchToEncode {
    * removes all records.
    */
   readonly maxTimestampMs?: number
+  /**
+   * Lets a small batch use Node's buffer pool, which is much faster. Such a batch retains the
+   * memory of its neighbors and cannot be transferred to a thread.
+   */
+  readonly isShortLived?: boolean
 }
 
 export interface DecodedRecord {
@@ -95,7 +100,9 @@ export function encodeBatch(batch: BatchToEncode): Uint8Array {
   const sizes = records.map((record, index) => recordBytes(record, index, baseTimestampMs))
   const bodyBytes = sizes.reduce((sum, size) => sum + varintBytes(size) + size, 0)
   const headBytes = codec === 'none' ? BATCH_OVERHEAD : 0
-  let bytes = Buffer.allocUnsafeSlow(headBytes + bodyBytes)
+  const allocate = (sizeBytes: number): Buffer =>
+    batch.isShortLived === true ? Buffer.allocUnsafe(sizeBytes) : Buffer.allocUnsafeSlow(sizeBytes)
+  let bytes = allocate(headBytes + bodyBytes)
   let position = headBytes
   records.forEach((record, index) => {
     position = writeVarint(bytes, position, sizes[index]!)
@@ -103,11 +110,11 @@ export function encodeBatch(batch: BatchToEncode): Uint8Array {
   })
   if (codec !== 'none') {
     const compressed = compress(codec, bytes, batch.compressionLevel)
-    bytes = Buffer.allocUnsafeSlow(BATCH_OVERHEAD + compressed.length)
+    bytes = allocate(BATCH_OVERHEAD + compressed.length)
     bytes.set(compressed, BATCH_OVERHEAD)
   }
   writeHeader(bytes, batch, baseTimestampMs)
-  return new Uint8Array(bytes.buffer)
+  return new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length)
 }
 
 function writeHeader(bytes: Uint8Array, batch: BatchToEncode, baseTimestampMs: number): void {
