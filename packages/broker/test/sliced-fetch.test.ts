@@ -223,7 +223,7 @@ test('a fetch whose client leaves at any step stops, and retains nothing', async
     const { error } = await interleave(fetch, () => client.connection.close())
     expect(error.message).toBe('the client has disconnected')
     expect([held.size, cluster.broker(1).replicas.reads.purgatory.size]).toEqual([0, 0])
-    for (const index of [0, 1, 2]) expect(replica(index).waiters?.fetches ?? null).toBeNull()
+    for (const index of [0, 1, 2]) expect(replica(index).waiters?.fetchWatches() ?? []).toEqual([])
   })
   expect([...holders]).toEqual(['RequestJob', 'FetchJob'])
 })

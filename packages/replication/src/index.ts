@@ -1,6 +1,6 @@
 export { computeMaxFetchBytes } from './throttling/byte-rates.ts'
 export type * from './channels.ts'
-export { copyIfSparse } from './consumer/consumer-reads.ts'
+export { copyIfSparse } from './consumer/fetch-results.ts'
 export { memoryWaitMinMs } from './consumer/fetch-memory.ts'
 export { runFetchPass } from './consumer/fetch-steps.ts'
 export { permanentLease, type LeaderLease } from './leader-lease.ts'

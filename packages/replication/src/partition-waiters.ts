@@ -12,8 +12,8 @@ export interface ProducePart {
 export interface DelayedFetch {
   readonly request: FetchRequest
   readonly requester: Requester
-  /** The waiters of the requested partitions, or null until the fetch watches them. */
-  partitionWaiters: PartitionWaiters[] | null
+  /** Null until the fetch watches its partitions. */
+  watch: FetchWatch | null
   readonly respond: (results: readonly FetchResult[] | Promise<never>) => void
   readonly deadlineMs: number
   timer: Timer | null
@@ -23,6 +23,18 @@ export interface DelayedFetch {
   /** Whether an attempt waits for a file or a time slice, and whether it must be repeated. */
   reading: 'no' | 'yes' | 'woken'
 }
+
+/**
+ * The entry of a fetch in the lists of all its partitions. A completed fetch only clears it, which
+ * takes constant time and retains nothing of the request. Each list drops cleared entries later.
+ */
+export interface FetchWatch {
+  fetch: DelayedFetch | null
+}
+
+/** A list of fetches that is shorter than this is not worth purging. */
+const purgedWatchesMin = 8
+const noWatches: readonly FetchWatch[] = []
 
 /**
  * A DeleteRecords request that waits until every live replica's log start has reached its offset.
@@ -41,10 +53,14 @@ export interface DelayedDeleteRecords {
  * retains no batch.
  */
 export class PartitionWaiters {
-  fetches: Set<DelayedFetch> | null = null
   /** Change listeners, one for each loaded share partition. */
   watchers: Set<() => void> | null = null
   deletions: Set<DelayedDeleteRecords> | null = null
+  /** The result of the last fetch that got no records. */
+  lastEmptyResult: FetchResult | null = null
+  #watches: FetchWatch[] | null = null
+  /** The list is purged when it has doubled, so that adding takes constant time on average. */
+  #purgeLength = purgedWatchesMin
   #untilCommitted: OffsetWaiters<ProducePart> | null = null
   #untilDurable: OffsetWaiters<ProducePart> | null = null
   #untilReplicated: OffsetWaiters<ProducePart> | null = null
@@ -99,14 +115,23 @@ export class PartitionWaiters {
     this.#untilReplicated?.failAll()
   }
 
-  addFetch(fetch: DelayedFetch): void {
-    this.fetches ??= new Set()
-    this.fetches.add(fetch)
+  addFetch(watch: FetchWatch): void {
+    if (this.#watches === null) return void (this.#watches = [watch])
+    if (this.#watches.length >= this.#purgeLength) this.fetchWatches()
+    // A request may list a partition many times.
+    if (this.#watches.at(-1) !== watch) this.#watches.push(watch)
   }
 
-  removeFetch(fetch: DelayedFetch): void {
-    this.fetches?.delete(fetch)
-    if (this.fetches?.size === 0) this.fetches = null
+  /** Drops the entries of completed fetches, and returns the others. */
+  fetchWatches(): readonly FetchWatch[] {
+    const watches = this.#watches
+    if (watches === null) return noWatches
+    let count = 0
+    for (const watch of watches) if (watch.fetch !== null) watches[count++] = watch
+    // Unlike setting the length to 0, this keeps the array's storage for the next fetch.
+    while (watches.length > count) watches.pop()
+    this.#purgeLength = Math.max(2 * count, purgedWatchesMin)
+    return watches
   }
 
   addDeletion(deletion: DelayedDeleteRecords): void {

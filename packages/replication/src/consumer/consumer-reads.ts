@@ -2,7 +2,6 @@ import {
   type BrokerId,
   ClusterError,
   emptyBytes,
-  freeBuffer,
   noEpoch,
   type Offset,
   runToCompletion,
@@ -47,7 +46,8 @@ import {
   releaseUnusedMemory,
   memoryWaitMinMs,
 } from './fetch-memory.ts'
-import { runFetchPass, somePartition } from './fetch-steps.ts'
+import { emptyResult, noRecords, toResult } from './fetch-results.ts'
+import { runFetchPass } from './fetch-steps.ts'
 import { FileFetches, type LoadedReads, type FileFetchContext } from './file-fetches.ts'
 import {
   type FollowerReadServices,
@@ -86,6 +86,8 @@ interface ConsumerReadContext extends FileFetchContext, FetchSources, FollowerRe
       })
     | null
 }
+
+type RequestedPartition = Pick<FetchPartition, 'topicId' | 'partition' | 'currentLeaderEpoch'>
 
 const nothingLoaded: LoadedReads = new Map()
 /** A response counts as full once the records of this many partitions did not fit. */
@@ -128,34 +130,25 @@ export class ConsumerReads {
   /** Reserves memory, reads the files that the next attempt needs, and makes that attempt. */
   *#loadAndAttempt(fetch: DelayedFetch): Steps<AttemptResult | Promise<AttemptResult>> {
     const { request, requester } = fetch
-    // A wide fetch that will probably find records saves the cost of watching its partitions.
-    if (fetch.partitionWaiters === null && !fetch.mustComplete) {
-      const hasRecords = ({ topicId, partition, fetchOffset }: FetchPartition): boolean =>
-        fetchOffset < (this.#context.table.get(topicId, partition)?.highWatermark ?? Infinity)
-      if (!(yield* somePartition(request, hasRecords))) yield* this.purgatory.watch(fetch)
-    }
+    // A partition of a wide fetch can change after its step, so it is watched before it is read.
+    if (fetch.watch === null && !fetch.mustComplete) yield* this.purgatory.watch(fetch)
     const reserveMemory = (): FittedRequest =>
       reserveFetchMemory(request, requester, () => this.purgatory.wakeFetch(fetch))
     const diskReads = yield* this.#files.plan(request)
     if (diskReads.length === 0)
-      return yield* this.#attemptOrWatch(fetch, toAttempt(reserveMemory(), nothingLoaded))
+      return yield* this.#attemptDelayed(fetch, toAttempt(reserveMemory(), nothingLoaded))
     // A small fetch continues synchronously after its file reads, so its logs cannot change first.
     return yield* this.#files.load(fetch, diskReads, reserveMemory, (fitted, files) => {
-      const pass = this.#attemptOrWatch(fetch, toAttempt(fitted, files))
+      const pass = this.#attemptDelayed(fetch, toAttempt(fitted, files))
       return runFetchPass(this.#context.clock, request, pass, [])
     })
   }
 
-  /**
-   * A partition of a wide fetch can change after its step, so the fetch may wait only after an
-   * attempt during which it has watched all partitions. A small fetch always watches them.
-   */
-  *#attemptOrWatch(fetch: DelayedFetch, attempt: Attempt): Steps<AttemptResult> {
+  *#attemptDelayed(fetch: DelayedFetch, attempt: Attempt): Steps<AttemptResult> {
     const results = yield* this.#attempt(attempt, fetch.mustComplete, fetch.requester)
-    if (results !== null || fetch.request.job === undefined) return results
-    if (fetch.partitionWaiters === null || attempt.hasMissedRead) fetch.reading = 'woken'
-    if (fetch.partitionWaiters === null) yield* this.purgatory.watch(fetch)
-    return null
+    if (results === null && attempt.hasMissedRead && fetch.request.job !== undefined)
+      fetch.reading = 'woken'
+    return results
   }
 
   /**
@@ -201,7 +194,8 @@ export class ConsumerReads {
     const { fetchOffset } = part
     const partition = this.#context.table.get(part.topicId, part.partition)
     if (partition === undefined || fetchOffset >= partition.highWatermark) return null
-    if (!this.#find(part).partition || !mayServe(partition, request)) return null
+    if (this.#accessError(partition, part) !== errorCodes.NONE) return null
+    if (!mayServe(partition, request)) return null
     if (fetchOffset < partition.logStartOffset) return null
     if (locate(this.#context, partition, fetchOffset, request.isolation) !== 'disk') return null
     const { log } = partition
@@ -393,8 +387,9 @@ export class ConsumerReads {
     isFirst: boolean,
   ): FetchResult {
     const { request } = attempt
-    const { partition, errorCode } = this.#find(part)
-    if (!partition) return this.#failed(part, errorCode)
+    const partition = this.#context.table.get(part.topicId, part.partition)
+    const errorCode = this.#accessError(partition, part)
+    if (!partition || errorCode !== errorCodes.NONE) return this.#failed(part, errorCode)
     const { log } = partition
     const { fetchOffset } = part
     if (
@@ -430,7 +425,7 @@ export class ConsumerReads {
       return { ...this.#failed(part, errorCodes.OFFSET_NOT_AVAILABLE), waitsFor: 'disk' }
     const getsNothing = fetchOffset >= endOffset || (maxBytes + regionBytes === 0 && !isFirst)
     if (getsNothing && fetchOffset >= localReadStart(partition))
-      return toResult(partition, reader === 'readCommitted' ? noCommittedRecords : noRecords)
+      return emptyResult(partition, reader)
     const limits = { maxBytes, endOffset, minOneBatch: isFirst, reader }
     try {
       return toResult(
@@ -475,26 +470,24 @@ export class ConsumerReads {
     return { ...emptyFetchResult(limits), waitsFor: 'disk' }
   }
 
-  #find(part: {
-    readonly topicId: TopicId
-    readonly partition: number
-    readonly currentLeaderEpoch: number
-  }): { readonly partition: Partition | null; readonly errorCode: number } {
-    const { table } = this.#context
-    const partition = table.get(part.topicId, part.partition)
-    if (!partition) {
-      return {
-        partition: null,
-        errorCode: this.#context.storageErrors.codeForNotHosted(part.topicId, part.partition),
-      }
-    }
-    if (partition.failure)
-      return { partition: null, errorCode: this.#context.storageErrors.codeForOffline(partition) }
+  #find(part: RequestedPartition): {
+    readonly partition: Partition | null
+    readonly errorCode: number
+  } {
+    const partition = this.#context.table.get(part.topicId, part.partition)
+    const errorCode = this.#accessError(partition, part)
+    return { partition: partition && errorCode === errorCodes.NONE ? partition : null, errorCode }
+  }
+
+  /** Returns NONE if the replica may serve the client. */
+  #accessError(partition: Partition | undefined, part: RequestedPartition): number {
+    const { storageErrors } = this.#context
+    if (!partition) return storageErrors.codeForNotHosted(part.topicId, part.partition)
+    if (partition.failure) return storageErrors.codeForOffline(partition)
     // A leader on standby serves no clients, because it may hand over to a more complete replica.
     if (partition.servingMode === 'standby' || this.#isOutdatedByHungDisk(partition))
-      return { partition: null, errorCode: errorCodes.NOT_LEADER_OR_FOLLOWER }
-    const errorCode = leaderEpochError(partition, part.currentLeaderEpoch)
-    return errorCode === errorCodes.NONE ? { partition, errorCode } : { partition: null, errorCode }
+      return errorCodes.NOT_LEADER_OR_FOLLOWER
+    return leaderEpochError(partition, part.currentLeaderEpoch)
   }
 
   /**
@@ -536,33 +529,3 @@ export class ConsumerReads {
 /** The default `max.message.bytes` exceeds the default fetch size by this batch prefix. */
 const logOverheadBytes = 12
 const noOffset: Offset = -1
-
-/**
- * A response may sit in its socket for a long time, and a view retains its entire buffer. Views
- * that waste more than this ratio are copied.
- */
-const wasteFactorMax = 4
-
-export function copyIfSparse(view: Uint8Array): Uint8Array {
-  if (view.buffer.byteLength <= view.length * wasteFactorMax) return view
-  const copy = new Uint8Array(view)
-  freeBuffer(view)
-  return copy
-}
-
-const noRecords: SourceResult = { records: emptyBytes, abortedTransactions: null }
-const noCommittedRecords: SourceResult = { records: emptyBytes, abortedTransactions: [] }
-
-function toResult(partition: Partition, read: SourceResult): FetchResult {
-  const { errorCode = errorCodes.NONE, records, abortedTransactions, waitsFor } = read
-  const result = {
-    errorCode,
-    highWatermark: partition.highWatermark,
-    lastStableOffset: partition.lastStableOffset,
-    logStartOffset: partition.logStartOffset,
-    abortedTransactions,
-    records: records !== emptyBytes && isBytes(records) ? copyIfSparse(records) : records,
-    diverging: null,
-  }
-  return waitsFor === undefined ? result : { ...result, waitsFor }
-}

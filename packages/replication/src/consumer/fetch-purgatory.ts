@@ -2,13 +2,11 @@ import {
   type Clock,
   EndOfIterationTask,
   runToCompletion,
-  scanInSteps,
-  schedulerOf,
   type Steps,
   type TimerQueue,
 } from '@trimaran/common'
 import type { PartitionTable } from '../partition-table.ts'
-import type { DelayedFetch, PartitionWaiters } from '../partition-waiters.ts'
+import type { DelayedFetch, FetchWatch } from '../partition-waiters.ts'
 import type { Partition } from '../partition.ts'
 import type { FetchPartition, FetchRequest, FetchResult, Requester } from '../types.ts'
 
@@ -57,8 +55,8 @@ export class FetchPurgatory {
 
   /**
    * Adds a delayed fetch. With `attemptImmediately`, the first attempt runs right after it is
-   * added, so that no partition change is missed during its reads. The attempts of a wide fetch
-   * call `watch` themselves.
+   * added, so that no partition change is missed during its reads. The first attempt of a wide
+   * fetch calls `watch` itself.
    */
   addDelayedFetch(
     request: FetchRequest,
@@ -69,7 +67,7 @@ export class FetchPurgatory {
       const fetch: DelayedFetch = {
         request,
         requester,
-        partitionWaiters: null,
+        watch: null,
         respond,
         deadlineMs: this.#clock.monotonicMs() + request.maxWaitMs,
         timer: null,
@@ -88,36 +86,32 @@ export class FetchPurgatory {
   /** Makes changes of its partitions wake the fetch. */
   *watch(fetch: DelayedFetch): Steps {
     const { request } = fetch
-    const watched: PartitionWaiters[] = (fetch.partitionWaiters = [])
+    const watch: FetchWatch = (fetch.watch = { fetch })
     for (let index = 0; index < request.partitions.length; index++) {
       const { topicId, partition } = request.partitions[index] as FetchPartition
       const waiters = this.#table.get(topicId, partition)?.ensureWaiters()
       // A replica that is created before the fetch reads it would not wake the fetch.
       if (waiters === undefined) fetch.mustComplete = true
-      else {
-        waiters.addFetch(fetch)
-        watched.push(waiters)
-      }
+      else waiters.addFetch(watch)
       if (request.job?.pace.endsStep() === true) yield
     }
   }
 
   /** Completes the fetches of a removed replica, because its successor would not wake them. */
   onUnhosted(partition: Partition): void {
-    for (const fetch of partition.waiters?.fetches ?? []) fetch.mustComplete = true
+    for (const { fetch } of partition.waiters?.fetchWatches() ?? [])
+      if (fetch !== null) fetch.mustComplete = true
     this.wake(partition)
   }
 
   wake(partition: Partition): void {
-    const watchers = partition.waiters?.watchers
-    if (watchers) for (const onChange of watchers) onChange()
-    const fetches = partition.waiters?.fetches
-    if (!fetches) return
-    for (const fetch of fetches) this.#woken.add(fetch)
-    this.#endOfIteration.request()
+    const { waiters } = partition
+    if (waiters === null) return
+    if (waiters.watchers) for (const onChange of waiters.watchers) onChange()
+    for (const { fetch } of waiters.fetchWatches()) if (fetch !== null) this.wakeFetch(fetch)
   }
 
-  /** Wakes a fetch that was granted the memory it was waiting for. */
+  /** Retries the fetch, because a partition has changed or memory has become available. */
   wakeFetch(fetch: DelayedFetch): void {
     this.#woken.add(fetch)
     this.#endOfIteration.request()
@@ -167,20 +161,9 @@ export class FetchPurgatory {
   #complete(fetch: DelayedFetch, results: readonly FetchResult[] | Promise<never>): void {
     this.#delayedFetches.delete(fetch)
     this.#woken.delete(fetch)
-    this.#unwatch(fetch)
+    if (fetch.watch !== null) fetch.watch.fetch = null
     if (fetch.timer) this.#timers.cancel(fetch.timer)
     fetch.unsubscribe()
     fetch.respond(results)
-  }
-
-  /** A wide fetch responds meanwhile, and ignores its remaining wake-ups. */
-  #unwatch(fetch: DelayedFetch): void {
-    const { partitionWaiters, request } = fetch
-    if (partitionWaiters === null) return
-    const remove = (waiters: PartitionWaiters): void => waiters.removeFetch(fetch)
-    if (request.job === undefined) return partitionWaiters.forEach(remove)
-    // The fetch's own job is cancelled when its client leaves.
-    const job = { name: request.job.name, owner: fetch.requester, isQueued: true }
-    schedulerOf(this.#clock).start(job, scanInSteps(partitionWaiters, remove))
   }
 }

@@ -9,7 +9,8 @@ import type {
   RemoteReader,
   RemoteSource,
 } from '@trimaran/tiering/read/remote-reader'
-import { type ConsumerReads, copyIfSparse } from '../consumer/consumer-reads.ts'
+import type { ConsumerReads } from '../consumer/consumer-reads.ts'
+import { copyIfSparse } from '../consumer/fetch-results.ts'
 import { localReadStart, type RemoteRecords, type SourceResult } from '../consumer/fetch-source.ts'
 import { somePartition } from '../consumer/fetch-steps.ts'
 import type { PartitionTable } from '../partition-table.ts'

@@ -306,7 +306,14 @@ export const replicationMutations = {
     row: null,
     rule: 'a wide fetch waits without reading again the partitions that it was not yet watching',
     edits: [
-      reads('fetch.partitionWaiters === null || attempt.hasMissedRead', 'attempt.hasMissedRead'),
+      reads(
+        'if (fetch.watch === null && !fetch.mustComplete) yield* this.purgatory.watch(fetch)',
+        '',
+      ),
+      reads(
+        'if (results === null && attempt.hasMissedRead',
+        'if (fetch.watch === null) yield* this.purgatory.watch(fetch)\n if (results === null && attempt.hasMissedRead',
+      ),
     ],
     isBeyondSeeds: true,
     test: testIn('broker/test/sliced-fetch.test.ts')(
