@@ -31,10 +31,10 @@ interface ExpectedBatch {
  */
 export function readFollowerBatches(records: Uint8Array, expected: ExpectedBatch): FollowerBatch[] {
   const batches: FollowerBatch[] = []
-  let { nextOffset, latestEpoch } = expected
+  const next = { ...expected }
   let position = 0
   while (position < records.length) {
-    const header = nextBatch(records, position, { ...expected, nextOffset, latestEpoch })
+    const header = nextBatch(records, position, next)
     if (typeof header === 'string')
       throw corruptionError(`${expected.path} fetched from the leader`, header, position)
     const end = position + header.sizeBytes
@@ -43,8 +43,8 @@ export function readFollowerBatches(records: Uint8Array, expected: ExpectedBatch
       position,
       marker: header.isControl ? decodeMarkerBatch(records.subarray(position, end)) : null,
     })
-    nextOffset = header.lastOffset + 1
-    latestEpoch = Math.max(latestEpoch, header.partitionLeaderEpoch)
+    next.nextOffset = header.lastOffset + 1
+    next.latestEpoch = Math.max(next.latestEpoch, header.partitionLeaderEpoch)
     position = end
   }
   return batches

@@ -348,7 +348,9 @@ export class ReplicaFetcher {
         // offset.
         maxBytes: follower.isDiskFull ? 1 : maxBytes,
         isPipelined: followed.isPipelined,
-        ...requested,
+        currentLeaderEpoch: requested.currentLeaderEpoch,
+        fetchOffset: requested.fetchOffset,
+        lastFetchedEpoch: requested.lastFetchedEpoch,
       })
     }
     this.#changed.clear()

@@ -4,6 +4,8 @@ import { freeBuffer } from '@trimaran/common'
 const firstBufferBytes = 256
 /** From this size, passing the bytes as a separate piece is cheaper than copying them. */
 const separatePieceBytesMin = 1024
+/** Up to this length, a loop is faster than Buffer's native calls to measure and write text. */
+const shortTextLengthMax = 48
 const continuationBit = 0x80
 /** The low part of a 64-bit zigzag varint: four bytes of seven bits, one of which is the sign. */
 const lowRange = 2 ** 27
@@ -55,6 +57,7 @@ export class ProtoWriter {
   }
 
   string(value: string): this {
+    if (this.#shortAscii(value)) return this
     const sizeBytes = Buffer.byteLength(value, 'utf8')
     this.uint32(sizeBytes)
     this.#ensureCapacity(sizeBytes)
@@ -130,6 +133,23 @@ export class ProtoWriter {
     })
     if (this.#position > from) pieces.push(this.#buffer.subarray(from, this.#position))
     return pieces
+  }
+
+  /** Returns false, having written nothing, unless the text is short and ASCII. */
+  #shortAscii(value: string): boolean {
+    const { length } = value
+    if (!(length <= shortTextLengthMax)) return false
+    this.#ensureCapacity(1 + length)
+    const buffer = this.#buffer
+    const start = this.#position + 1
+    for (let index = 0; index < length; index++) {
+      const code = value.charCodeAt(index)
+      if (code >= 0x80) return false
+      buffer[start + index] = code
+    }
+    buffer[this.#position] = length
+    this.#position = start + length
+    return true
   }
 
   #varint(value: number): void {

@@ -128,6 +128,8 @@ export function readInt(reader: Reader): number {
     if (read < 4) low |= (byte & 0x7f) << (7 * read)
     else high += (byte & 0x7f) * 2 ** (7 * (read - 4))
     if (byte >= 0x80) continue
+    // After floating-point arithmetic, V8 would box a small value in every field that holds it.
+    if (high === 0) return (low >>> 1) ^ -(low & 1)
     const half = high * 2 ** 27 + (low >>> 1)
     const value = (low & 1) === 1 ? -half - 1 : half
     if (!Number.isSafeInteger(value)) throw new RangeError('integer is not below 2^53')
@@ -158,6 +160,27 @@ export function readMessage<T>(reader: Reader, codec: MessageCodec<T>): T {
   return codec.decode(reader, endOfDelimited(reader))
 }
 
+const uuidLength = 22
+
+/**
+ * Returns the decoder of one text field. A field that holds a UUID, such as a topic ID, mostly
+ * repeats its last value. Returning the same string saves decoding it, and hashing it for lookups.
+ */
+function createTextDecoder(): (reader: Reader) => string {
+  let lastUuid = ''
+  return reader => {
+    const { buf: bytes, pos: position } = reader
+    const start = position + 1
+    if (bytes[position] !== uuidLength || start + uuidLength > reader.len) return reader.string()
+    for (let index = 0; index < uuidLength; index++) {
+      const byte = bytes[start + index] as number
+      if (byte >= 0x80 || byte !== lastUuid.charCodeAt(index)) return (lastUuid = reader.string())
+    }
+    reader.pos = start + uuidLength
+    return lastUuid
+  }
+}
+
 const scalars = {
   int: (number: number): FieldCodec<number> => ({
     absent: 0,
@@ -181,7 +204,7 @@ const scalars = {
     encode(writer, value) {
       if (value !== '') writer.uint32(delimitedTag(number)).string(value)
     },
-    decode: reader => reader.string(),
+    decode: createTextDecoder(),
   }),
   bytes: (number: number): FieldCodec<Uint8Array> => ({
     absent: emptyBytes,
