@@ -74,6 +74,25 @@ test('acks=1 does not wait for an fsync once the acks=all writes before it are s
   expect(cluster.replica(1)?.highWatermark).toBe(2)
 })
 
+test('acks=1 on the only replica waits for its write, and not for the fsync of acks=all', async () => {
+  const cluster = new Cluster(configOn(['a', 'a', 'a']))
+  await cluster.start([[1]])
+  const { disk } = cluster.node(1)
+  const endSyncs = disk.hold('syncs')
+  const all = await write(cluster)
+  const endWrites = disk.hold('writes')
+  const one = await write(cluster, 1)
+  expect(one.value).toBeUndefined()
+  endWrites()
+  await cluster.clock.run(1)
+  expect(one.value).toMatchObject({ errorCode: errorCodes.NONE })
+  expect(all.value).toBeUndefined()
+  expect(cluster.replica(1)?.highWatermark).toBe(0)
+  endSyncs()
+  await cluster.clock.run(1)
+  expect(all.value).toMatchObject({ errorCode: errorCodes.NONE })
+})
+
 test('acknowledged records are synced as soon as the ISR shrinks to one machine', async () => {
   const cluster = await onMachines(['a', 'a', 'b'])
   await write(cluster)

@@ -58,7 +58,12 @@ export class LeaderAcks {
   /** Delays the acknowledgement until the records below `endOffset` are safe. */
   delayUntilSafe(partition: Partition, endOffset: Offset, part: ProducePart): void {
     partition.ensureWaiters().delayUntilReplicated(endOffset, part)
-    if (partition.leading && this.appliesTo(partition)) this.#review(partition, partition.leading)
+    const { leading, log } = partition
+    if (!leading) return
+    if (this.appliesTo(partition)) return this.#review(partition, leading)
+    // While it syncs, the flusher reports only the end of the fsync, or a failure.
+    if (partition.fsyncsBeforeAck && log.hasPendingWrite)
+      log.whenWritten({ onWritten: () => this.advance(partition), onFailed: () => {} })
   }
 
   advance(partition: Partition): void {
@@ -80,7 +85,9 @@ export class LeaderAcks {
   /** Returns the offset below which acks=1 records may be acknowledged. */
   #safeEndOffset(partition: Partition, leader: LeaderState): Offset {
     let endOffset = partition.durableEndOffset
-    if (!this.appliesTo(partition)) return endOffset
+    // Only flush.messages=1 promises an fsync to acks=1. Any other is for an acks=all write.
+    if (!this.appliesTo(partition))
+      return partition.config.log.flushMessages === 1 ? endOffset : partition.log.writtenEndOffset
     for (const replica of leader.followerProgress) {
       if (replica.logEndOffset < endOffset && this.#isAwaited(partition, leader, replica))
         endOffset = replica.logEndOffset

@@ -11,7 +11,10 @@ export const acksOneMutations = {
     row: null,
     rule: 'a leader acknowledges acks=1 on its local write',
     edits: [
-      acks('if (!this.appliesTo(partition)) return endOffset', 'if (leader) return endOffset'),
+      acks(
+        'if (!this.appliesTo(partition))\n      return partition',
+        'if (leader) return partition',
+      ),
     ],
     focus: 'pauses',
   },
