@@ -21,12 +21,19 @@ export interface Durability {
  */
 const journalSyncDelayMs = 100
 
-const noInFlightFlushes: readonly { end: Offset }[] = []
+interface Flush {
+  /** The offset that the flush will make durable. A truncation lowers it. */
+  end: Offset
+  /** The records after a truncation are left to the next flush. */
+  wasTruncated: boolean
+}
+
+const noInFlightFlushes: readonly Flush[] = []
 
 /**
- * Flushes one log with group commit: a flush covers everything appended before it started, and
- * requests made during a flush share the next one. Indexes and snapshots are not synced, because
- * they are verified on use.
+ * Flushes one log with group commit: a flush covers everything that was appended before it was
+ * requested or written before its last fsync started, and requests made during a flush share the
+ * next one. Indexes and snapshots are not synced, because they are verified on use.
  */
 export class Flusher {
   /**
@@ -44,11 +51,7 @@ export class Flusher {
   #isAbandoned = false
   #isJournalSyncScheduled = false
   #unflushedSinceMs: number | null = null
-  /**
-   * The offset that each in-flight flush will make durable: its target, lowered by any truncation
-   * since it started.
-   */
-  #inFlightFlushes: readonly { end: Offset }[] = noInFlightFlushes
+  #inFlightFlushes = noInFlightFlushes
   /** The in-flight directory fsync. Every flush waits for it, not only the one that started it. */
   #directorySyncInFlight: Promise<void> | null = null
   /** Null until the first flush. */
@@ -141,6 +144,7 @@ export class Flusher {
     this.#logEndOffset = logEndOffset
     this.#recoveryPoint = Math.min(this.#recoveryPoint, logEndOffset)
     for (const flush of this.#inFlightFlushes) flush.end = Math.min(flush.end, logEndOffset)
+    for (const flush of this.#inFlightFlushes) flush.wasTruncated = true
   }
 
   restartedAt(offset: Offset): void {
@@ -168,18 +172,19 @@ export class Flusher {
   async flushTo(target: Offset): Promise<void> {
     if (this.#context.failed !== null) throw this.#context.failed
     if (!this.#segments.isOnDisk && this.#segments.pendingWrite === null) return
-    const flush = { end: target }
+    const flush = { end: target, wasTruncated: false }
     this.#inFlightFlushes = [...this.#inFlightFlushes, flush]
     try {
       if (this.#segments.pendingWrite !== null) await this.#segments.pendingWrite
       if (this.#isAbandoned) return
       await this.#awaitDirectorySync()
       const startedMs = this.#context.clock.monotonicMs()
-      for (const segment of this.#segments.all.slice()) {
+      const firstIndex = Math.max(0, this.#segments.floorIndex(this.#recoveryPoint))
+      for (const segment of this.#segments.all.slice(firstIndex)) {
         // The journal goes first, because recovery quarantines a last batch that lacks its entry.
         if (segment.journal.needsSync && this.#needsSync(segment, target))
           await this.#syncJournal(segment)
-        if (this.#needsSync(segment, target)) await this.#sync(segment)
+        if (this.#needsSync(segment, target)) await this.#sync(segment, flush)
       }
       if (this.#isAbandoned) return
       if (this.writeEpochs()) await this.#context.disk.settled(this.#segments.directory)
@@ -199,11 +204,21 @@ export class Flusher {
     }
   }
 
-  async #sync(segment: Segment): Promise<void> {
+  async #sync(segment: Segment, flush: Flush): Promise<void> {
     const { clock } = this.#context
     const startedMs = clock.monotonicMs()
-    await segment.file.sync()
+    await segment.file.sync(() => this.#extend(flush, segment))
     this.#context.events.flushed(clock.monotonicMs() - startedMs)
+  }
+
+  /**
+   * Called when the fsync of a segment starts. It also covers the records that were written since
+   * the flush was requested, unless they depend on another segment or a new journal entry.
+   */
+  #extend(flush: Flush, segment: Segment): void {
+    if (this.#isAbandoned || flush.wasTruncated) return
+    if (segment !== this.#segments.active || segment.journal.needsSync) return
+    flush.end = Math.max(flush.end, this.#segments.log.writtenEndOffset)
   }
 
   #syncJournal(segment: Segment): Promise<void> {
@@ -217,10 +232,9 @@ export class Flusher {
    * Re-evaluated after each await, because retention or truncation may have removed the segment.
    */
   #needsSync(segment: Segment, target: Offset): boolean {
-    const segmentIndex = this.#segments.all.indexOf(segment)
-    if (segmentIndex < 0 || this.#isAbandoned || segment.isEmpty || segment.baseOffset >= target) {
-      return false
-    }
+    if (this.#isAbandoned || segment.isEmpty || segment.baseOffset >= target) return false
+    const segmentIndex = this.#segments.floorIndex(segment.baseOffset)
+    if (this.#segments.all[segmentIndex] !== segment) return false
     return this.#segments.endOffset(segmentIndex, target) > this.#recoveryPoint
   }
 

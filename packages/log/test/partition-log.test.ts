@@ -1,7 +1,7 @@
 import { freeBuffer } from '@trimaran/common'
 import { flushMicrotasks } from '@trimaran/common/testing/sim-clock'
 import { BATCH_OVERHEAD, encodeBatch, readBatchHeader, updateCrc } from '@trimaran/protocol'
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { collectGarbage } from '@trimaran/test-support/collect-garbage'
 import { batch, Bench, headersIn, rejected } from '@trimaran/test-support/log/fixtures'
 
@@ -315,19 +315,24 @@ test('a flush makes earlier appends durable, and concurrent callers share the ne
   const bench = new Bench()
   bench.append()
   const syncs = bench.count('sync')
+  // The first flush also syncs the new `partition.metadata` and header journal.
+  await bench.log.flush()
+  expect(syncs()).toBe(3)
+  bench.append()
+  const startSync = vi.spyOn(bench.disk, 'afterSync')
   const first = bench.log.flush()
+  while (startSync.mock.calls.length === 0) await Promise.resolve()
   bench.append()
   const others = [bench.log.flush(), bench.log.flush(), bench.log.flush()]
   expect(others[1]).toBe(others[0])
   await first
-  expect(bench.log.recoveryPoint).toBe(1)
-  await Promise.all(others)
   expect(bench.log.recoveryPoint).toBe(2)
-  // One sync per flush, and one each for the new `partition.metadata` and header journal.
-  expect(syncs()).toBe(4)
+  await Promise.all(others)
+  expect(bench.log.recoveryPoint).toBe(3)
+  expect(syncs()).toBe(5)
   await bench.log.flush()
   bench.kill('lose-all')
-  expect(bench.log.logEndOffset).toBe(2)
+  expect(bench.log.logEndOffset).toBe(3)
 })
 
 test('the duration of each fsync is reported, and a flush without new records makes no fsync', async () => {

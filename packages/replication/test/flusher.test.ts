@@ -65,19 +65,21 @@ test('records that are appended during a flush share the next one', async () => 
   const flusher = new Flusher({ onWrittenOrSynced: () => flushes++, onFailure: () => {} })
   append()
   flusher.request(partition)
-  append()
-  flusher.request(partition)
   await syncNames(syncs)
   syncs.shift()?.()
   await new Promise(resolve => setImmediate(resolve))
   // The first flush also syncs the header journal.
   expect(log.recoveryPoint).toBe(0)
+  for (let count = 0; count < 2; count++) {
+    append()
+    flusher.request(partition)
+  }
   syncs.shift()?.()
   await new Promise(resolve => setImmediate(resolve))
   expect(log.recoveryPoint).toBe(1)
   syncs.shift()?.()
   await new Promise(resolve => setImmediate(resolve))
-  expect(log.recoveryPoint).toBe(2)
+  expect(log.recoveryPoint).toBe(3)
   expect(flushes).toBe(2)
 })
 

@@ -261,10 +261,10 @@ class GuardedFile implements ServingFile {
     this.#guards.write(() => this.#file.truncate(sizeBytes, preservePages))
   }
 
-  async sync(): Promise<void> {
+  async sync(onStart?: () => void): Promise<void> {
     this.#guards.check()
     try {
-      await this.#guards.track(this.#file.sync())
+      await this.#guards.track(this.#file.sync(onStart))
     } catch (error) {
       this.#guards.failed(error)
       throw error

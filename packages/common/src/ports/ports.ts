@@ -226,6 +226,11 @@ export interface ServingFile extends FileCalls {
    */
   readonly written: Promise<void> | null
   /**
+   * An fsync may have to wait for its turn. `onStart` is called when it starts, if it does: the
+   * appends that are written by then are also durable when this resolves.
+   */
+  sync(onStart?: () => void): Promise<void>
+  /**
    * Queues an fsync of the file and returns immediately. The earlier appends and truncations become
    * durable before any later change of the file's queue is written.
    */

@@ -68,7 +68,8 @@ class WriteThroughFile implements ServingFile {
     this.#file.truncate(sizeBytes)
   }
 
-  sync(): Promise<void> {
+  sync(onStart?: () => void): Promise<void> {
+    onStart?.()
     return this.#file.sync()
   }
 

@@ -222,8 +222,8 @@ export class PooledFile {
     this.#sizeBytes = sizeBytes
   }
 
-  sync(): Promise<void> {
-    return this.#trackCall(handle => handle.sync())
+  sync(onStart?: () => void): Promise<void> {
+    return this.#trackCall(handle => handle.sync(onStart))
   }
 
   async #trackCall<T>(call: (handle: ServingFile) => Promise<T>): Promise<T> {

@@ -127,6 +127,20 @@ export const servingGuarantees: DiskGuarantees<ServingDisk> = {
   },
   cutPower: {
     ...syncs,
+    async 'a sync covers the appends that are written when it starts'(disk, crash) {
+      await makeDurably(disk, 'x')
+      const file = create(disk, 'x/a', 1)
+      await disk.syncDirectoryAsync('x')
+      file.append([bytes(2)])
+      let coveredBytes = 0
+      const synced = file.sync(() => (coveredBytes = file.written === null ? file.sizeBytes : 2))
+      file.append([bytes(3)])
+      await synced
+      file.close()
+      assert(coveredBytes >= 2, 'a sync must report its start')
+      const stored = crash().readFile('x/a').subarray(0, coveredBytes)
+      expectBytes(stored, bytes(1, 2, 3).subarray(0, coveredBytes))
+    },
     async 'queued syncs are done before a later change of their queue is written'(disk, crash) {
       await makeDurably(disk, 'x')
       const file = create(disk, 'x/a', 1, 2)

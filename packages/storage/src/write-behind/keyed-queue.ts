@@ -112,12 +112,17 @@ export class KeyedQueue {
       void this.#add([key], this.#lastOf([key, other]), async () => {})
   }
 
+  /** Resolves when the earlier work of a key is done. Undefined if there is none. */
+  lastDone(key: string): Promise<void> | undefined {
+    return this.#lanes.get(key)?.last?.done
+  }
+
   /**
    * Resolves when all work is done, or when the earlier work of one key is done. Also resolves
    * after a failure.
    */
   async settled(key?: string): Promise<void> {
-    if (key !== undefined) return this.#untilDoneOrFailed(this.#lanes.get(key)?.last?.done)
+    if (key !== undefined) return this.#untilDoneOrFailed(this.lastDone(key))
     while (this.#tasksSinceBarrier.size > 0 && !this.#hasFailed)
       await this.#untilDoneOrFailed(Promise.all(this.#unfinished()))
   }
@@ -127,7 +132,7 @@ export class KeyedQueue {
   }
 
   #lastOf(keys: readonly string[]): Promise<void>[] {
-    return keys.map(key => this.#lanes.get(key)?.last?.done).filter(done => done !== undefined)
+    return keys.map(key => this.lastDone(key)).filter(done => done !== undefined)
   }
 
   #start(task: CallbackTask): void {

@@ -439,23 +439,27 @@ export class WriteBehindDisk implements ServingDisk {
   }
 
   /** Waits for earlier changes, but does not delay later ones. */
-  async sync(file: WriteBehindFile): Promise<void> {
+  async sync(file: WriteBehindFile, onStart?: () => void): Promise<void> {
+    const descriptors = this.#descriptors
     file.useCount++
+    const slot = descriptors.syncs.acquire()
+    if (slot !== null) await slot
+    descriptors.callStarted(file)
     try {
-      await this.#descriptors.syncs.run(() =>
-        this.#descriptors.using(file, async () => {
-          if (this.#isDeleted(file)) return
-          // A pending rename may close the descriptor, and a removed file cannot be reopened.
-          const canReopen = this.#isLinked(file)
-          if (this.#isWriteBehind)
-            await this.#change('open', file, async path => {
-              if (canReopen) await this.#openAsync(file, path)
-            })
-          if (this.#isDeleted(file)) return
-          await this.#monitor.watch('sync', file.path, this.#openSync(file).sync())
-        }),
-      )
+      // A task in the queue would keep later appends from joining the pending write.
+      const earlier = this.#queue.lastDone(this.#toQueueKey(file.path))
+      if (this.#isWriteBehind && earlier !== undefined) await earlier
+      if (this.#isDeleted(file)) return
+      // After a failure, the queue never completes the task, and so nothing is reported as durable.
+      if (this.#isWriteBehind && (file.underlying === null || this.#monitor.hasFailed))
+        await this.#change('open', file, async path => void (await this.#openAsync(file, path)))
+      if (this.#isDeleted(file)) return
+      const opened = this.#openSync(file)
+      onStart?.()
+      await this.#monitor.watch('sync', file.path, opened.sync())
     } finally {
+      descriptors.callEnded(file)
+      descriptors.syncs.release()
       this.release(file)
     }
   }

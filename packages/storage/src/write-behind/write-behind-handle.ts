@@ -61,8 +61,8 @@ export class WriteBehindHandle implements ServingFile {
     else this.#disk.truncate(this.#openFile, sizeBytes)
   }
 
-  sync(): Promise<void> {
-    return this.#disk.sync(this.#openFile)
+  sync(onStart?: () => void): Promise<void> {
+    return this.#disk.sync(this.#openFile, onStart)
   }
 
   queueSync(): void {

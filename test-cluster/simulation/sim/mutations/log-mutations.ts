@@ -10,6 +10,7 @@ const checkpoints = at('log/src/directory/directory-checkpoints.ts')
 const retention = at('log/src/retention.ts')
 
 const logTest = testIn('log/test/partition-log.test.ts')
+const coverageTest = testIn('log/test/flush-coverage.test.ts')
 const producersTest = testIn('log/test/producers.test.ts')
 const directoryTest = testIn('log/test/log-directory.test.ts')
 const interruptedTest = testIn('log/test/interrupted-truncation.test.ts')
@@ -94,11 +95,36 @@ export const logMutations = {
       ),
     ],
   },
+  syncCoversUnwritten: {
+    row: null,
+    rule: 'an fsync covers records that were appended but not yet written when it started',
+    edits: [flusher('this.#segments.log.writtenEndOffset', 'this.#logEndOffset')],
+    focus: 'machines',
+    test: testIn('replication/test/fsync.test.ts')(
+      'with flush.ms a log is synced when that is due, however long the disk is busy with writes',
+    ),
+  },
+  syncCoversNextSegment: {
+    row: null,
+    rule: 'the fsync of a segment covers the records of the next one',
+    edits: [flusher('segment !== this.#segments.active || ', '')],
+    isBeyondSeeds: true,
+    test: coverageTest('a flush does not cover a record in a segment that it has not synced (P31)'),
+  },
+  syncCoversUnsyncedEntry: {
+    row: null,
+    rule: 'an fsync covers a batch whose header journal entry is not synced',
+    edits: [flusher(' || segment.journal.needsSync) return', ') return')],
+    isBeyondSeeds: true,
+    test: coverageTest(
+      'a flush does not cover a record whose journal entry it has not synced (P31)',
+    ),
+  },
   B62: {
     row: 'B62',
     rule: 'fsync errors are ignored',
     edits: [
-      flusher('await segment.file.sync()', 'await segment.file.sync().catch(() => undefined)'),
+      flusher('this.#extend(flush, segment))', 'this.#extend(flush, segment)).catch(() => {})'),
       {
         file: 'storage/src/guarded-disk.ts',
         find: 'if (isFailure && !this.#halted) this.#onFailure(error)',
