@@ -82,7 +82,7 @@ let topicCount = 0
 
 /** Creates a topic, by default with a replica on every node, and returns its name. */
 export async function createLoadTopic(
-  { addresses }: Cluster,
+  { addresses }: Pick<Cluster, 'addresses'>,
   configs: Settings = {},
   partitions = 6,
   replicationFactor = addresses.length,

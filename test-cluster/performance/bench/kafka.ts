@@ -25,7 +25,7 @@ const jvmOptions = [
   // The CPU time of a compiler thread that has exited would be missing from the JIT share.
   '-XX:-UseDynamicNumberOfCompilerThreads',
 ]
-const logOption = `-Dlog4j2.configurationFile=${join(root, 'scripts/apache-kafka/log4j2.xml')}`
+export const logOption = `-Dlog4j2.configurationFile=${join(root, 'scripts/apache-kafka/log4j2.xml')}`
 
 export interface KafkaInstallation {
   readonly version: string
@@ -74,11 +74,16 @@ function nodeSettings(options: KafkaOptions, nodeId: number, data: string): Sett
   }
 }
 
-export async function installKafka(parent: string, port: number): Promise<KafkaInstallation> {
+/** Returns the directory of Kafka's libraries, and downloads them if necessary. */
+export async function findKafkaJars(): Promise<string> {
   const script = process.env['TRIMARAN_APACHE_KAFKA'] || join(root, 'scripts/apache-kafka/main.ts')
   const env = { KAFKA_VERSION: kafkaVersion, ...process.env }
   const { stdout } = await runOk(script, ['libs'], { env, timeoutMs: buildTimeoutMs })
-  const jars = stdout.trim()
+  return stdout.trim()
+}
+
+export async function installKafka(parent: string, port: number): Promise<KafkaInstallation> {
+  const jars = await findKafkaJars()
   const version = /kafka-clients-(\S+)\.jar/.exec(readdirSync(jars).join(' '))?.[1]
   const classPath = join(jars, '*')
   const template = join(cacheDirectory, `kafka-${version}-formatted`)

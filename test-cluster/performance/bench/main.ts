@@ -117,6 +117,10 @@ async function main(args: string[]): Promise<void> {
     process.exitCode = await (await import('./tiering/main.ts')).runTiering(args)
     return
   }
+  if (args.includes('--bulk')) {
+    process.exitCode = await (await import('./bulk/main.ts')).runBulk(args)
+    return
+  }
   if (args.includes('--mirror')) {
     process.exitCode = await runMirrorBenchmark(args)
     return

@@ -37,6 +37,7 @@ export const usage = `Builds the package and benchmarks it over the Kafka protoc
   --network            Run the benchmark of slow and faulty links instead; see --network --help.
   --per-core           Measure the work of a broker on one core instead; see --per-core --help.
   --tiering            Run the benchmark of tiered storage instead; see --tiering --help.
+  --bulk               Measure the CPU time of bulk commands instead; see --bulk --help.
   --ratios             Run the scalability benchmark instead; see --ratios --help.
 
 Workloads:
