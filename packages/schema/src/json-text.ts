@@ -50,6 +50,9 @@ const numberToken = /-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?/y
 const escapeToken = /\\(?:["\\/bfnrt]|u[\da-fA-F]{4})/y
 const lineComment = /\/\/[^\r\n]*/y
 
+/** False for a quote, a backslash, a control character, and the NaN after the end of a text. */
+const isLiteralInString = (code: number): boolean => code >= 0x20 && code !== 0x22 && code !== 0x5c
+
 class JsonParser {
   readonly #text: string
   readonly #allowsComments: boolean
@@ -112,15 +115,21 @@ class JsonParser {
   }
 
   #string(): string {
-    const start = this.#position++
-    for (;;) {
-      const character = this.#text[this.#position]
-      if (character === '"') return String(JSON.parse(this.#text.slice(start, ++this.#position)))
+    const text = this.#text
+    const start = this.#position
+    let hasEscapes = false
+    for (let at = start + 1; ; at = this.#position) {
+      while (isLiteralInString(text.charCodeAt(at))) at++
+      this.#position = at
+      const character = text[at]
+      if (character === '"') break
       if (character === undefined) throw this.#expected('a closing quote')
       if (character < ' ') throw this.#error('a control character in a string must be escaped')
-      if (character !== '\\') this.#position++
-      else if (this.#match(escapeToken) === null) throw this.#error('unknown escape sequence')
+      if (this.#match(escapeToken) === null) throw this.#error('unknown escape sequence')
+      hasEscapes = true
     }
+    const end = ++this.#position
+    return hasEscapes ? String(JSON.parse(text.slice(start, end))) : text.slice(start + 1, end - 1)
   }
 
   /** Skips whitespace and comments, and returns the next character. */
@@ -141,17 +150,16 @@ class JsonParser {
   }
 
   #accept(token: string): boolean {
-    this.#peek()
-    if (!this.#text.startsWith(token, this.#position)) return false
+    if (this.#peek() !== token[0]) return false
+    if (token.length > 1 && !this.#text.startsWith(token, this.#position)) return false
     this.#position += token.length
     return true
   }
 
   #match(token: RegExp): string | null {
     token.lastIndex = this.#position
-    const text = token.exec(this.#text)?.[0] ?? null
-    this.#position += text?.length ?? 0
-    return text
+    if (!token.test(this.#text)) return null
+    return this.#text.slice(this.#position, (this.#position = token.lastIndex))
   }
 
   #expected(expectation: string): SchemaError {

@@ -86,15 +86,18 @@ async function partEncoder(
     )
   const schema = explainFailure(`Cannot use ${label}`, () => parseSchema(schemaType, source))
   const textOf = options.format === 'raw' ? fileText : utf8Text
+  const mismatch = `The ${part} does not match ${label}`
   return record => {
     const input = record[part]
     if (input === null) return record
-    const payload = explainFailure(`The ${part} does not match ${label}`, () =>
-      schema.encode(textOf(input), messageName),
-    )
+    const payload = explainFailure(mismatch, () => schema.encode(textOf(input), messageName))
     // A schema header that was copied from another record would override the new ID.
     const headers = (record.headers ?? []).filter(({ key }) => key !== schemaHeaderNames[part])
-    return { ...record, [part]: writeFrame(id, payload), headers }
+    const framed = writeFrame(id, payload)
+    const { key, value, timestampMs, partition } = record
+    return part === 'key'
+      ? { key: framed, value, headers, timestampMs, partition }
+      : { key, value: framed, headers, timestampMs, partition }
   }
 }
 

@@ -11,6 +11,8 @@ import { unionToJson } from './avro-unions.ts'
 
 /** Each value of a union is compared with all branches. This many take a few seconds. */
 const stepsMax = 20_000_000
+/** The bits of the longest varint that always fits in a double, which has seven bytes. */
+const doubleBits = 49
 
 /** @throws SchemaError if the bytes are not exactly one value of the type */
 export function decodeAvro(
@@ -144,9 +146,16 @@ class AvroReader {
     return this.#bytes.subarray(this.#position, (this.#position += length))
   }
 
-  #long(): bigint {
-    let raw = 0n
-    for (let shift = 0n; shift < 70n; shift += 7n) {
+  /** Returns a double if that is exact, because arithmetic on a bigint is much slower. */
+  #long(): number | bigint {
+    let low = 0
+    for (let scale = 1; scale < 2 ** doubleBits; scale *= 0x80) {
+      const byte = this.#bytes[this.#position++] ?? this.#throwTruncated()
+      low += (byte & 0x7f) * scale
+      if (byte < 0x80) return low % 2 === 0 ? low / 2 : -(low + 1) / 2
+    }
+    let raw = BigInt(low)
+    for (let shift = BigInt(doubleBits); shift < 70n; shift += 7n) {
       const byte = this.#bytes[this.#position++] ?? this.#throwTruncated()
       raw |= BigInt(byte & 0x7f) << shift
       if (byte < 0x80 && raw >> 64n === 0n) return (raw >> 1n) ^ -(raw & 1n)

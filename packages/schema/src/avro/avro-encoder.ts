@@ -23,6 +23,8 @@ const stepsMax = 4_000_000
  * convert the same long string many times.
  */
 const charactersPerStep = 32
+/** Below this, the zigzag encoding of an integer is exact as a double, which is much faster. */
+const doubleMagnitudeMax = 2 ** 52
 
 /**
  * The order in which union branches are tried. Types that represent a value exactly come first, and
@@ -59,6 +61,11 @@ interface Mismatch {
   readonly describe: () => string
 }
 
+function rootPosition(type: AvroType, depth: number): Position {
+  const { parent, segment } = rootPath(type)
+  return { parent, segment, isDefault: false, depth }
+}
+
 const descend = (parent: Position, segment: string, isDefault = parent.isDefault): Position => ({
   parent,
   segment,
@@ -86,7 +93,7 @@ const wrongValue = (type: AvroType, value: JsonValue, position: Position): Misma
 export function encodeAvro(type: AvroType, json: string): Buffer {
   const value = parseJson(json, { depthMax: valueDepthMax + 1 })
   const writer = new AvroWriter()
-  const mismatch = writer.value(type, value, { ...rootPath(type), depth: 0, isDefault: false })
+  const mismatch = writer.value(type, value, rootPosition(type, 0))
   if (mismatch === null) return writer.end()
   const { position, describe } = mismatch
   throw new SchemaError(
@@ -97,7 +104,7 @@ export function encodeAvro(type: AvroType, json: string): Buffer {
 /** Returns the branch that the encoder selects for a plain scalar, if any. */
 export const scalarBranchOf = (type: UnionType, json: string): AvroType | undefined => {
   const [writer, value] = [new AvroWriter(), parseJson(json)]
-  const position = { ...rootPath(type), depth: 1, isDefault: false }
+  const position = rootPosition(type, 1)
   return preferredBranches(type).find(
     ([, each]) => writer.value(each, value, position) === null,
   )?.[1]
@@ -120,7 +127,8 @@ function preferredBranches(type: UnionType): readonly [number, AvroType][] {
 
 class AvroWriter {
   readonly #budget = new StepBudget(stepsMax, 'encoding the value')
-  #bytes = Buffer.alloc(256)
+  // Every byte up to `#length` is written before it is returned.
+  #bytes = Buffer.allocUnsafe(256)
   #length = 0
 
   end(): Buffer {
@@ -235,7 +243,8 @@ class AvroWriter {
    */
   #union(type: UnionType, value: JsonValue, position: Position): Mismatch | null {
     const start = this.#length
-    const inner = { ...position, depth: position.depth + 1 }
+    const { parent, segment, isDefault, depth } = position
+    const inner = { parent, segment, isDefault, depth: depth + 1 }
     const attempt = (index: number, branch: AvroType, item: JsonValue): Mismatch | null => {
       this.#length = start
       this.#long(index)
@@ -266,10 +275,17 @@ class AvroWriter {
   }
 
   #long(value: bigint | number): void {
-    const signed = BigInt(value)
-    let rest = (signed << 1n) ^ (signed >> 63n)
-    for (; rest > 0x7fn; rest >>= 7n) this.#byte(Number(rest & 0x7fn) | 0x80)
-    this.#byte(Number(rest))
+    let rest = Number(value)
+    if (Math.abs(rest) < doubleMagnitudeMax) rest = rest < 0 ? -2 * rest - 1 : 2 * rest
+    else {
+      const zigzag = (BigInt(value) << 1n) ^ (BigInt(value) >> 63n)
+      // The 50 bits that remain after two bytes fit in a double.
+      this.#byte(Number(zigzag & 0x7fn) | 0x80)
+      this.#byte(Number((zigzag >> 7n) & 0x7fn) | 0x80)
+      rest = Number(zigzag >> 14n)
+    }
+    for (; rest > 0x7f; rest = Math.floor(rest / 0x80)) this.#byte((rest & 0x7f) | 0x80)
+    this.#byte(rest)
   }
 
   #byte(byte: number): void {

@@ -10,8 +10,24 @@ import type { Annotated, AvroType } from './avro-types.ts'
 const decimalDigitsMax = 1000
 const decimalBytesMax = 420
 const dayMs = 86_400_000
-const fractionDigits: Readonly<Record<string, number>> = { millis: 3, micros: 6, nanos: 9 }
+/** The range of `Date` extends this far from 1970. */
+const dateMsMax = 100_000_000 * dayMs
 const timestampPattern = /^([\d+-]{10,13})T(\d\d:\d\d:\d\d)(?:\.(\d{1,9}))?(Z|[+-]\d\d:\d\d)?$/
+
+interface TimestampForm {
+  /** The number of digits after the decimal point of the seconds. */
+  readonly digits: number
+  readonly isLocal: boolean
+}
+
+const timestampForms: ReadonlyMap<string, TimestampForm> = new Map([
+  ['timestamp-millis', { digits: 3, isLocal: false }],
+  ['timestamp-micros', { digits: 6, isLocal: false }],
+  ['timestamp-nanos', { digits: 9, isLocal: false }],
+  ['local-timestamp-millis', { digits: 3, isLocal: true }],
+  ['local-timestamp-micros', { digits: 6, isLocal: true }],
+  ['local-timestamp-nanos', { digits: 9, isLocal: true }],
+])
 
 type Scalar = AvroType & Annotated
 
@@ -19,12 +35,9 @@ const logicalTypeOf = (type: Annotated): JsonValue | undefined => type.attribute
 
 const isUuid = (type: Annotated): boolean => logicalTypeOf(type) === 'uuid'
 
-function timestampOf(type: Annotated): { digits: number; isLocal: boolean } | null {
+function timestampOf(type: Annotated): TimestampForm | null {
   const name = logicalTypeOf(type)
-  if (typeof name !== 'string') return null
-  const [, local, unit = ''] = /^(local-)?timestamp-(millis|micros|nanos)$/.exec(name) ?? []
-  const digits = fractionDigits[unit]
-  return digits === undefined ? null : { digits, isLocal: local !== undefined }
+  return (typeof name === 'string' ? timestampForms.get(name) : null) ?? null
 }
 
 /** The specification says to ignore a logical type whose attributes are invalid. */
@@ -71,10 +84,11 @@ export function floatFromJson(value: JsonValue, { kind }: Scalar): number | null
   return Number.isFinite(kind === 'float' ? Math.fround(number) : number) ? number : null
 }
 
-const formatIsoTime = (timeMs: number): string | null => new Date(timeMs).toJSON()
+const formatIsoTime = (timeMs: number): string | null =>
+  Math.abs(timeMs) <= dateMsMax ? new Date(timeMs).toISOString() : null
 
 /** Formats dates and timestamps as ISO 8601, unless they are outside the range of `Date`. */
-export function integerToJson(value: bigint, type: Scalar): string {
+export function integerToJson(value: number | bigint, type: Scalar): string {
   if (logicalTypeOf(type) === 'date') {
     const iso = formatIsoTime(Number(value) * dayMs)
     return iso === null ? String(value) : `"${iso.slice(0, iso.indexOf('T'))}"`
@@ -83,8 +97,9 @@ export function integerToJson(value: bigint, type: Scalar): string {
   if (timestamp === null) return String(value)
   const { digits, isLocal } = timestamp
   const perSecond = 10n ** BigInt(digits)
-  const fraction = ((value % perSecond) + perSecond) % perSecond
-  const iso = formatIsoTime(Number((value - fraction) / perSecond) * 1000)
+  const units = BigInt(value)
+  const fraction = ((units % perSecond) + perSecond) % perSecond
+  const iso = formatIsoTime(Number((units - fraction) / perSecond) * 1000)
   if (iso === null) return String(value)
   return `"${iso.slice(0, -4)}${String(fraction).padStart(digits, '0')}${isLocal ? '' : 'Z'}"`
 }

@@ -13,12 +13,16 @@ const stepsMax = 30_000_000
 /** Costs in steps. Objects that are retained cost more, so that the budget also bounds memory. */
 export const stepCosts = { visit: 10, patternState: 100, pair: 150, unicodeClass: 10_000 } as const
 
+/** The keys of each `enum` and their cost, so that they are not computed again for every record. */
+const enumKeys = new WeakMap<readonly JsonValue[], { keys: ReadonlySet<string>; steps: number }>()
+
 /**
  * Limits the work of one operation on a schema. Its methods perform the tasks whose cost depends on
  * the input, such as pattern matching, and count that cost.
  */
 export class Budget extends LimitCounter {
   readonly #patterns = new Map<string, Pattern>()
+  readonly #chargedEnums = new Set<readonly JsonValue[]>()
 
   constructor(operation: string) {
     super(
@@ -32,6 +36,18 @@ export class Budget extends LimitCounter {
     const key = valueKey(value)
     this.spend(stepCosts.visit + key.length)
     return key
+  }
+
+  /** Each operation pays for a list once, so that its result does not depend on earlier ones. */
+  keysOf(values: readonly JsonValue[]): ReadonlySet<string> {
+    let cached = enumKeys.get(values)
+    if (cached === undefined) {
+      const spentBefore = this.spent
+      const keys = new Set(values.map(each => this.keyOf(each)))
+      enumKeys.set(values, (cached = { keys, steps: this.spent - spentBefore }))
+    } else if (!this.#chargedEnums.has(values)) this.spend(cached.steps)
+    this.#chargedEnums.add(values)
+    return cached.keys
   }
 
   /** Accepts any valid ECMAScript pattern, even one that `matches` cannot evaluate. */

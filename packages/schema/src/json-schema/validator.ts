@@ -63,7 +63,6 @@ export function validate(schema: SchemaNode, value: JsonValue): void {
 
 class Validator {
   readonly #budget = new Budget('validating the value')
-  readonly #enums = new Map<readonly JsonValue[], Set<string>>()
   /** The resources with dynamic anchors that evaluation has entered, outermost first. */
   readonly #dynamicScope: Resource[] = []
   #depth = 0
@@ -130,9 +129,7 @@ class Validator {
       return violation(() => `must be ${excerpt(constant)}, but is ${excerpt(value)}`, 'constant')
     const allowed = node.allowedValues('enum')
     if (allowed === undefined) return null
-    const keys = this.#enums.get(allowed) ?? new Set(allowed.map(each => this.#budget.keyOf(each)))
-    this.#enums.set(allowed, keys)
-    if (keys.has(this.#budget.keyOf(value))) return null
+    if (this.#budget.keysOf(allowed).has(this.#budget.keyOf(value))) return null
     return violation(
       () => `must be one of ${excerpt([...allowed])}, but is ${excerpt(value)}`,
       allowed.length === 1 ? 'constant' : 'other',
@@ -163,8 +160,8 @@ class Validator {
 
   /** Checks the subschemas that must all hold for the value itself. */
   #checkConjuncts(node: SchemaNode, value: JsonValue, evaluated: Evaluated): Violation | null {
-    const targets = node.references.map(reference => this.#targetOf(reference))
-    const conjuncts = targets.concat(node.schemas('allOf') ?? [])
+    const conjuncts = node.references.map(reference => this.#targetOf(reference))
+    for (const conjunct of node.schemas('allOf') ?? []) conjuncts.push(conjunct)
     this.#budget.spend(conjuncts.length)
     const condition = node.schema('if')
     const branch =

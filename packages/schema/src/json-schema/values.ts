@@ -35,7 +35,9 @@ function toDecimal({ text }: JsonNumber): Decimal {
 
 export const signOf = (number: JsonNumber): number => toDecimal(number).sign
 
-export const isInteger = (number: JsonNumber): boolean => toDecimal(number).exponent >= 0
+/** Most integers are plain digits, which need no conversion. */
+export const isInteger = (number: JsonNumber): boolean =>
+  /^-?\d{1,20}$/.test(number.text) || toDecimal(number).exponent >= 0
 
 /** Returns a negative number if `left` is smaller, and a positive one if it is greater. */
 export function compareNumbers(left: JsonNumber, right: JsonNumber): number {

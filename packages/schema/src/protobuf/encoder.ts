@@ -34,12 +34,17 @@ export function jsonToProtobuf(schema: ProtobufSchema, json: string, name?: stri
     value.delete('@type')
   }
   const bytes = encodeMessage(type, toPlainJson(value, type, registry), registry)
-  const indexes = indexesOf(schema, type)
-  const writer = new BinaryWriter()
-  // The first message is abbreviated as a count of 0.
-  if (indexes.length > 1 || indexes[0] !== 0) writer.sint32(indexes.length)
+  return Buffer.concat([encodeIndexes(indexesOf(schema, type)), bytes])
+}
+
+/** The first message is abbreviated as a count of 0. */
+const firstMessageIndexes = Uint8Array.of(0)
+
+function encodeIndexes(indexes: readonly number[]): Uint8Array {
+  if (indexes.length === 1 && indexes[0] === 0) return firstMessageIndexes
+  const writer = new BinaryWriter().sint32(indexes.length)
   for (const index of indexes) writer.sint32(index)
-  return writer.raw(bytes).finish()
+  return writer.finish()
 }
 
 export function findMessage(schema: ProtobufSchema, name: string | undefined): DescMessage {
@@ -84,18 +89,29 @@ export function labelIfAmbiguous(schema: ProtobufSchema, type: DescMessage, json
 const isArbitraryJson = (type: DescMessage | undefined): boolean =>
   /^google\.protobuf\.(Struct|Value|ListValue)$/.test(type?.typeName ?? '')
 
+function mapValues(
+  object: JsonObject,
+  map: (value: JsonValue, key: string) => PlainJson,
+): Record<string, PlainJson> {
+  let mapped: Record<string, PlainJson> = {}
+  for (const [key, value] of object) {
+    // Assigning to this key would set the prototype instead of a property.
+    if (key === '__proto__') mapped = { ...mapped, [key]: map(value, key) }
+    else mapped[key] = map(value, key)
+  }
+  return mapped
+}
+
 /**
  * Converts parsed JSON into the input of `fromJson`. Large integers become strings, which it reads
  * without rounding.
  */
 function toPlainJson(root: JsonValue, rootType: DescMessage, registry: Registry): PlainJson {
   let fieldCount = 0
-  const mapValues = (object: JsonObject, map: (value: JsonValue, key: string) => PlainJson) =>
-    Object.fromEntries(Array.from(object, ([key, value]) => [key, map(value, key)]))
   const convert = (value: JsonValue, type: DescMessage | undefined): PlainJson => {
     if (value instanceof JsonNumber) {
       const number = Number(value.text)
-      const isRounded = /^-?\d+$/.test(value.text) && !Number.isSafeInteger(number)
+      const isRounded = !Number.isSafeInteger(number) && /^-?\d+$/.test(value.text)
       return isRounded && !isArbitraryJson(type) ? value.text : number
     }
     if (Array.isArray(value)) return value.map(item => convert(item, type))

@@ -33,11 +33,23 @@ function createPlaceholder(): DescMessage | undefined {
   )
 }
 
-export const withOpaqueAny = (registry: Registry): Registry => ({
-  ...registry,
-  getMessage: name =>
-    name === placeholderName ? (placeholder ??= createPlaceholder()) : registry.getMessage(name),
-})
+/** Copying a registry takes longer than converting a small record. */
+const extendedRegistries = new WeakMap<Registry, Registry>()
+
+export function withOpaqueAny(registry: Registry): Registry {
+  let extended = extendedRegistries.get(registry)
+  if (extended === undefined) {
+    extended = {
+      ...registry,
+      getMessage: name =>
+        name === placeholderName
+          ? (placeholder ??= createPlaceholder())
+          : registry.getMessage(name),
+    }
+    extendedRegistries.set(registry, extended)
+  }
+  return extended
+}
 
 export const opaqueAnyJson = (url: string, base64: string) => ({
   '@type': placeholderUrl,
