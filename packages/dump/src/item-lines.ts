@@ -90,8 +90,17 @@ const bytesText = (count: number): string => (count < 0 ? 'null' : `${count} byt
 
 const visible = (text: string | null): string => (text === null ? dim('null') : printable(text))
 
-/** Some clients write timestamps outside the range of `Date`. */
+/** Adjacent records often have the same timestamp, and formatting it is most of a line's cost. */
+let lastTime = { timestampMs: NaN, text: '' }
+
 function timeText(timestampMs: number): string {
+  if (timestampMs !== lastTime.timestampMs)
+    lastTime = { timestampMs, text: formatTime(timestampMs) }
+  return lastTime.text
+}
+
+/** Some clients write timestamps outside the range of `Date`. */
+function formatTime(timestampMs: number): string {
   if (timestampMs < 0) return 'no timestamp'
   const date = new Date(timestampMs)
   return Number.isNaN(date.getTime()) ? String(timestampMs) : date.toISOString()

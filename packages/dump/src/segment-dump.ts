@@ -90,16 +90,25 @@ function recordItem(
     header.timestampType === 'logAppendTime'
       ? header.maxTimestampMs
       : header.baseTimestampMs + cursor.timestampDelta
-  const metadata =
+  // Fields are assigned, because spreading objects takes longer than decoding the record.
+  const item: { -readonly [Field in keyof RecordItem]: RecordItem[Field] } =
     options.skipRecordMetadata === true
-      ? {}
-      : { offset, timestampMs, keyBytes: cursor.keyLength, valueBytes: cursor.valueLength }
-  if (header.isControl) {
-    return { kind: 'record', ...metadata, control: formatControlRecord(cursor).trimStart() }
+      ? { kind: 'record' }
+      : {
+          kind: 'record',
+          offset,
+          timestampMs,
+          keyBytes: cursor.keyLength,
+          valueBytes: cursor.valueLength,
+        }
+  if (header.isControl) item.control = formatControlRecord(cursor).trimStart()
+  else if (options.printData === true) {
+    const { key, value } = decoder(cursor, offset)
+    item.key = key
+    item.value = value
+    item.headers = readHeaders(cursor)
   }
-  const contents =
-    options.printData === true ? { ...decoder(cursor, offset), headers: readHeaders(cursor) } : {}
-  return { kind: 'record', ...metadata, ...contents }
+  return item
 }
 
 function readHeaders(cursor: RecordCursor): { key: string; value: string | null }[] {

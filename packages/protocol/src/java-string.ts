@@ -3,7 +3,11 @@
  * replacement character, and JavaScript produces one for each byte.
  */
 export function decodeJavaString(encoded: Uint8Array): string {
-  const bytes = Buffer.from(encoded.buffer, encoded.byteOffset, encoded.length)
+  const bytes = Buffer.isBuffer(encoded)
+    ? encoded
+    : Buffer.from(encoded.buffer, encoded.byteOffset, encoded.length)
+  const decoded = bytes.toString()
+  if (!decoded.includes('\ufffd')) return decoded
   let text = ''
   let start = 0
   for (let at = bytes.indexOf(0xed); at !== -1; at = bytes.indexOf(0xed, at + 1)) {
