@@ -5,6 +5,7 @@
 import { TransactionalProducer } from '@trimaran/client'
 import { describe, expect, test } from 'vitest'
 import { createRecordFormatter } from '../src/records/formats.ts'
+import { OutputBuffer } from '@trimaran/client/output-buffer'
 import { parseStartPosition } from '../src/records/start-position.ts'
 import { sharedCluster } from '@trimaran/test-support/cli/fixtures'
 import { command } from '@trimaran/test-support/cli/in-process-cli'
@@ -56,9 +57,9 @@ describe('keys, headers and bytes', () => {
     const bytes = Buffer.from('a\u001b[2J\tb')
     const record = { key: bytes, value: bytes, headers: [{ key: '\u0007', value: null }] } as never
     const options = { keyEncoding: 'text', valueEncoding: 'text', isTerminal: true } as const
-    expect(String(createRecordFormatter({ ...options, format: '%k %v %h' })(record))).toBe(
-      'a\\x1b[2J\tb a\\x1b[2J\tb \\x07',
-    )
+    const output = new OutputBuffer()
+    createRecordFormatter({ ...options, format: '%k %v %h' })(record, output)
+    expect(String(output.take())).toBe('a\\x1b[2J\tb a\\x1b[2J\tb \\x07')
   })
 
   test('an empty value is a tombstone only with -Z', async () => {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { apis, errorCodes } from '@trimaran/protocol'
+import { apis, encodeBatch, errorCodes } from '@trimaran/protocol'
 import { startCluster } from 'trimaran'
 import { ClusterClient, listOffsets, PartitionReader, Producer } from '../src/index.ts'
 
@@ -130,4 +130,37 @@ test('a reader backs off after a partition error', async () => {
   const startMs = performance.now()
   expect(await reader.poll()).toEqual([])
   expect(performance.now() - startMs).toBeGreaterThan(25)
+})
+
+test('a fetch is returned over several polls, and its rest is dropped after a seek', async () => {
+  const records = [0, 1].map(() => ({ value: Buffer.from('a'), timestampMs: 0 }))
+  const fetchOffsets: number[] = []
+  async function request(_api, { topics }) {
+    const { fetchOffset } = topics[0].partitions[0]
+    fetchOffsets.push(fetchOffset)
+    const batches = [0, 2, 4]
+      .filter(baseOffset => baseOffset + 2 > fetchOffset)
+      .map(baseOffset => encodeBatch({ baseOffset, records }))
+    const data = { partitionIndex: 0, errorCode: 0, highWatermark: 6 }
+    const partitions = [{ ...data, records: Buffer.concat(batches) }]
+    return { errorCode: 0, responses: [{ topic: 'orders', partitions }] }
+  }
+  const client = {
+    topic: async () => ({ partitions: [{ partitionIndex: 0, leaderId: 1 }] }),
+    broker: async () => ({ request }),
+  }
+  const reader = new PartitionReader(client, { readCommitted: false, pollRecordsTarget: 1 })
+  const position = { topic: 'orders', partition: 0, nextOffset: 1, highWatermark: -1 }
+  const poll = async () => (await reader.poll()).map(({ offset }) => offset)
+  reader.assign([position])
+  expect([await poll(), await poll()]).toEqual([[1], [2, 3]])
+  expect([position.nextOffset, reader.isAtEnd]).toEqual([4, false])
+  position.nextOffset = 0
+  expect([await poll(), await poll()]).toEqual([[], [0, 1]])
+  reader.assign([position])
+  expect([await poll(), await poll()]).toEqual([
+    [2, 3],
+    [4, 5],
+  ])
+  expect([fetchOffsets, reader.isAtEnd]).toEqual([[1, 0, 2], true])
 })

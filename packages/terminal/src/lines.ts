@@ -7,29 +7,32 @@ const byteOrderMark = Buffer.from('\uFEFF')
 
 /**
  * Yields the lines of a stream as bytes. As in Kafka's console producer, lines end with LF, CR LF
- * or CR. Lines are not decoded, since they may be binary.
+ * or CR. Lines are not decoded, since they may be binary. All lines that end in one chunk are
+ * yielded together, because a step of an asynchronous generator costs more than splitting a line.
  */
-export async function* readLines(input: AsyncIterable<Uint8Array>): AsyncGenerator<Buffer> {
+export async function* readLines(input: AsyncIterable<Uint8Array>): AsyncGenerator<Buffer[]> {
   /** The chunks of an incomplete line. */
   let partialLine: Buffer[] = []
   let endedWithCr = false
   for await (const chunk of withoutByteOrderMark(input)) {
+    const lines: Buffer[] = []
     let index = endedWithCr && chunk[0] === LF ? 1 : 0
     if (chunk.length > 0) endedWithCr = chunk.at(-1) === CR
     let nextCr = chunk.indexOf(CR, index)
     let nextLf = chunk.indexOf(LF, index)
     while (nextCr >= 0 || nextLf >= 0) {
       const end = nextCr < 0 || (nextLf >= 0 && nextLf < nextCr) ? nextLf : nextCr
-      yield joinChunks(partialLine, chunk.subarray(index, end))
-      partialLine = []
+      lines.push(joinChunks(partialLine, chunk.subarray(index, end)))
+      if (partialLine.length > 0) partialLine = []
       index = end + 1
       if (end === nextCr && nextLf === index) index++
       if (nextCr >= 0 && nextCr < index) nextCr = chunk.indexOf(CR, index)
       if (nextLf >= 0 && nextLf < index) nextLf = chunk.indexOf(LF, index)
     }
     if (index < chunk.length) partialLine.push(chunk.subarray(index))
+    if (lines.length > 0) yield lines
   }
-  if (partialLine.length > 0) yield joinChunks(partialLine, Buffer.alloc(0))
+  if (partialLine.length > 0) yield [Buffer.concat(partialLine)]
 }
 
 const joinChunks = (partialLine: readonly Buffer[], end: Buffer): Buffer =>

@@ -11,9 +11,8 @@ async function* chunksOf(bytes: Buffer, lengths: () => number): AsyncGenerator<U
 }
 
 async function read(bytes: Buffer, lengths = (): number => bytes.length): Promise<string[]> {
-  const lines: string[] = []
-  for await (const line of readLines(chunksOf(bytes, lengths))) lines.push(line.toString('latin1'))
-  return lines
+  const lines = await Array.fromAsync(readLines(chunksOf(bytes, lengths)))
+  return lines.flat().map(line => line.toString('latin1'))
 }
 
 const asLatin1 = (text: string): string => Buffer.from(text).toString('latin1')

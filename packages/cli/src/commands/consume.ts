@@ -9,15 +9,16 @@ import {
   type ConsumedRecord,
   type Position,
 } from '@trimaran/client'
-import { Subscription } from '@trimaran/client/subscription'
+import { lastOfEachPartition, Subscription } from '@trimaran/client/subscription'
 import { UsageError } from '@trimaran/common/tool'
-import { printNotice, writeStdout } from '@trimaran/terminal/output'
-import { stopSignal } from '@trimaran/terminal/stop-signal'
+import { printNotice } from '@trimaran/terminal/output'
+import { stopSignal, type StopSignal } from '@trimaran/terminal/stop-signal'
 import { withClient } from '@trimaran/terminal/with-client'
 import { quoteArgument } from '@trimaran/runtime/platform/quote-argument'
 import type { Command } from 'commander'
 import type { ClientCommandOptions } from '../program/options.ts'
 import { createRecordFormatter } from '../records/formats.ts'
+import { RecordWriter } from '../records/record-writer.ts'
 import {
   parseStartPosition,
   startOffsets,
@@ -25,7 +26,7 @@ import {
   type StartOptions,
 } from '../records/start-position.ts'
 import { newestRecords } from '../records/tail.ts'
-import type { DecoderOptions } from '../schemas/record-decoder.ts'
+import type { DecoderOptions, RecordDecoder } from '../schemas/record-decoder.ts'
 import { selectPartitionIds } from './partition-selection.ts'
 
 interface ConsumeOptions extends ClientCommandOptions, StartOptions, DecoderOptions {
@@ -41,6 +42,8 @@ interface ConsumeOptions extends ClientCommandOptions, StartOptions, DecoderOpti
 }
 
 const commitIntervalMs = 1000
+/** This many decoded records are still collected with the young generation of the heap. */
+const pollRecordsTarget = 1000
 /**
  * If --max-messages is below this, a share consumer acquires at most --max-messages records per
  * fetch.
@@ -75,20 +78,14 @@ export async function consume(
           ? await stop.race(shareGroupSource(client, topics, options, options.group))
           : groupSource(client, topics, options, options.group)
     if (source === 'stopped') return
-    let printed = 0
+    const writer = new RecordWriter(format, records => source.markPrinted(records))
+    const printing = { writer, decoder, stop, recordsLeft: options.maxMessages ?? Infinity }
     let lastRecordMs = performance.now()
     try {
       for (;;) {
         const records = await stop.race(source.poll())
-        if (records === 'stopped') return
-        for (const record of records) {
-          const output = decoder === null ? record : await stop.race(decoder.decode(record))
-          if (output === 'stopped') return
-          if (output !== 'skipped' && !(await writeStdout(format(output)))) return
-          source.markPrinted(record)
-          lastRecordMs = performance.now()
-          if (output !== 'skipped' && ++printed === options.maxMessages) return
-        }
+        if (records === 'stopped' || !(await printRecords(records, printing))) return
+        if (records.length > 0) lastRecordMs = performance.now()
         if (exitsAtEnd && (await source.isAtEnd())) return
         if (options.timeoutMs !== undefined && performance.now() - lastRecordMs > options.timeoutMs)
           return
@@ -98,6 +95,38 @@ export async function consume(
     }
   })
   decoder?.requireNoneSkipped()
+}
+
+interface Printing {
+  readonly writer: RecordWriter
+  readonly decoder: RecordDecoder | null
+  readonly stop: StopSignal
+  /** How many more records --max-messages allows. */
+  recordsLeft: number
+}
+
+/** Prints the records of one poll. Returns false if the command is to end. */
+async function printRecords(records: readonly ConsumedRecord[], state: Printing): Promise<boolean> {
+  const { writer, decoder, stop } = state
+  try {
+    for (const record of records) {
+      const shown = decoder === null ? record : await stop.race(decoder.decode(record))
+      if (shown === 'stopped') return false
+      if (decoder?.hasWarnings === true) {
+        // A warning must follow the output of the earlier records.
+        if (!(await writer.flush())) return false
+        decoder.printWarnings()
+      }
+      writer.add(record, shown === 'skipped' ? null : shown)
+      if (shown !== 'skipped' && --state.recordsLeft === 0) return false
+      if (writer.isFull && !(await writer.flush())) return false
+    }
+    return await writer.flush()
+  } finally {
+    // If a record cannot be decoded, the records before it are still printed.
+    await writer.flush()
+    decoder?.printWarnings()
+  }
 }
 
 function checkOptions(topics: readonly string[], options: ConsumeOptions, command: Command): void {
@@ -136,7 +165,7 @@ function checkShareGroupOptions(options: ConsumeOptions, group: string, command:
 
 interface Source {
   poll(): Promise<readonly ConsumedRecord[]>
-  markPrinted(record: ConsumedRecord): void
+  markPrinted(records: readonly ConsumedRecord[]): void
   isAtEnd(): boolean | Promise<boolean>
   close(): Promise<void>
 }
@@ -169,6 +198,7 @@ async function assignedSource(
   } as const
   const reader = new PartitionReader(client, {
     readCommitted,
+    pollRecordsTarget,
     ...(start.kind !== 'offset' && { whenGone }),
   })
   reader.assign(positions)
@@ -204,11 +234,14 @@ function groupSource(
     autoOffsetReset: options.fromBeginning === true ? earliest : latest,
     member: { protocol: options.groupProtocol === 'consumer' ? 'consumer' : 'classic' },
     autoCommitMs: commitIntervalMs,
+    pollRecordsTarget,
     onOffsetReset: printOffsetReset,
   })
   return {
     poll: () => subscription.poll(),
-    markPrinted: record => subscription.markProcessed(record),
+    markPrinted: records => {
+      for (const record of lastOfEachPartition(records)) subscription.markProcessed(record)
+    },
     isAtEnd: () => subscription.hasConsumedAssignment(),
     close: () => subscription.close(),
   }
@@ -238,7 +271,9 @@ async function shareGroupSource(
       warnAboutFailures(await consumer.commit())
       return consumer.poll()
     },
-    markPrinted: record => consumer.acknowledge(record as AcquiredRecord),
+    markPrinted: records => {
+      for (const record of records) consumer.acknowledge(record as AcquiredRecord)
+    },
     isAtEnd: () => false,
     close: async () => warnAboutFailures(await consumer.close()),
   }

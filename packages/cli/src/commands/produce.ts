@@ -116,13 +116,15 @@ function delayText(topic: string, { partition, error, leader, ...state }: Delay)
 async function send(
   producer: Producer,
   topic: TopicMetadata,
-  records: AsyncIterable<InputRecord>,
+  chunks: AsyncIterable<Iterable<InputRecord>>,
 ): Promise<void> {
   let linger: NodeJS.Timeout | null = null
   try {
-    for await (const record of records) {
-      if (record.partition !== undefined) selectPartitionIds(topic, record.partition)
-      await producer.send(record, record.partition)
+    for await (const records of chunks) {
+      for (const record of records) {
+        if (record.partition !== undefined) selectPartitionIds(topic, record.partition)
+        await producer.send(record, record.partition)
+      }
       linger ??= setTimeout(() => {
         linger = null
         void producer.flush()

@@ -7,14 +7,17 @@ import { printableLines } from '@trimaran/common/printable'
 import { UsageError } from '@trimaran/common/tool'
 import { printWarning } from '@trimaran/terminal/output'
 import { toBuffer, type Encoding, type EncodingOptions } from '@trimaran/client/encodings'
-import { formatJsonLine } from '@trimaran/client/record-line'
+import { appendJsonLine } from '@trimaran/client/record-line'
+import type { OutputBuffer } from '@trimaran/client/output-buffer'
 
 export interface FormatOptions extends EncodingOptions {
   readonly format: string
   readonly isTerminal: boolean
 }
 
-type RecordFormatter = (record: ConsumedRecord) => string | Uint8Array
+export type RecordFormatter = (record: ConsumedRecord, output: OutputBuffer) => void
+
+type Field = (record: ConsumedRecord) => string | Uint8Array
 
 const patterns = new Map([
   ['value', '%v\n'],
@@ -23,7 +26,7 @@ const patterns = new Map([
 
 export function createRecordFormatter(options: FormatOptions): RecordFormatter {
   const { format } = options
-  if (format === 'json') return record => formatJsonLine(record, options)
+  if (format === 'json') return (record, output) => appendJsonLine(output, record, options)
   const pattern = patterns.get(format) ?? format.replaceAll('\\n', '\n').replaceAll('\\t', '\t')
   if (/^[\w-]*$/.test(pattern)) {
     printWarning(
@@ -31,27 +34,29 @@ export function createRecordFormatter(options: FormatOptions): RecordFormatter {
     )
   }
   const fields = buildPlaceholders(options)
-  const parts = pattern.split(/(%.)/).map((piece, index): RecordFormatter => {
+  const parts = pattern.split(/(%.)/).map((piece, index): Field => {
     const field = index % 2 === 0 ? () => piece : fields[piece]
     if (field !== undefined) return field
     throw new UsageError(
       `Unknown --format placeholder ${piece}. Supported: ${Object.keys(fields).join(' ')}.`,
     )
   })
-  return record => concatBytes(parts.map(part => part(record)))
+  return (record, output) => {
+    for (const part of parts) output.append(part(record))
+  }
 }
 
 const concatBytes = (pieces: readonly (string | Uint8Array)[]): Buffer =>
   Buffer.concat(pieces.map(piece => (typeof piece === 'string' ? Buffer.from(piece) : piece)))
 
 /** The placeholders match those of kcat. */
-function buildPlaceholders(options: FormatOptions): Readonly<Record<string, RecordFormatter>> {
+function buildPlaceholders(options: FormatOptions): Readonly<Record<string, Field>> {
   const render = (bytes: Uint8Array | null, encoding: Encoding): string | Uint8Array => {
     if (bytes === null) return ''
     if (encoding !== 'text') return toBuffer(bytes).toString(encoding)
     return options.isTerminal ? printableLines(toBuffer(bytes).toString()) : bytes
   }
-  const value: RecordFormatter = record => render(record.value, options.valueEncoding)
+  const value: Field = record => render(record.value, options.valueEncoding)
   return {
     '%t': record => record.topic,
     '%p': record => String(record.partition),

@@ -22,7 +22,8 @@ export class RecordDecoder {
   readonly #decoder: FrameDecoder
   readonly #parts: readonly RecordPart[]
   readonly #skipsUndecodable: boolean
-  readonly #warnings = new Set<string>()
+  readonly #reportedProblems = new Set<string>()
+  readonly #warnings: string[] = []
   #skipped = 0
 
   private constructor(registry: RegistryClient, parts: readonly RecordPart[], skips: boolean) {
@@ -58,12 +59,21 @@ export class RecordDecoder {
         const problem = `The ${part} at ${position} cannot be decoded: ${printable(error.message)}.`
         if (!this.#skipsUndecodable)
           throw new CliError(`${problem} To continue past such records, use --skip-undecodable.`)
-        printWarning(problem)
+        this.#warnings.push(problem)
         this.#skipped++
         return 'skipped'
       }
     }
     return decoded
+  }
+
+  /** Warnings wait for `printWarnings`, so that the caller can first write its buffered output. */
+  get hasWarnings(): boolean {
+    return this.#warnings.length > 0
+  }
+
+  printWarnings(): void {
+    for (const warning of this.#warnings.splice(0)) printWarning(warning)
   }
 
   requireNoneSkipped(): void {
@@ -78,8 +88,9 @@ export class RecordDecoder {
     const frame = parseFrame(record, part)
     try {
       return await this.#decoder.toJson(frame, problem => {
-        if (!this.#warnings.has(problem)) printWarning(`Records decoded as ${printable(problem)}.`)
-        this.#warnings.add(problem)
+        if (this.#reportedProblems.has(problem)) return
+        this.#reportedProblems.add(problem)
+        this.#warnings.push(`Records decoded as ${printable(problem)}.`)
       })
     } catch (error) {
       if (frame === null || !(error instanceof SchemaError)) throw error

@@ -24,10 +24,63 @@ export interface FetchedRecord extends DecodedRecord {
 /** A broker sent a batch with a wrong checksum. */
 export class CorruptBatchError extends ClientError {}
 
+/** A batch with a valid checksum, whose records have not been decoded yet. */
+export interface FetchedBatch {
+  /** The batch starts at `start` in these bytes. */
+  readonly bytes: Uint8Array
+  readonly start: number
+  /** False for a control batch, and for a batch of an aborted transaction. */
+  readonly isVisible: boolean
+  /** The fetch offset before this batch. Brokers send complete batches, which may start earlier. */
+  readonly fromOffset: number
+  /** The fetch offset after this batch. */
+  readonly nextOffset: number
+}
+
 /**
- * Decodes one partition of a Fetch response, and returns the records from `nextOffset` on and the
- * next fetch offset. Brokers send complete batches, so earlier records are skipped, as are control
- * batches. Aborted records are skipped if `abortedTransactions` is given.
+ * Splits one partition of a Fetch response into batches, and verifies their checksums. Aborted
+ * batches are recognized only if `abortedTransactions` is given.
+ */
+export function splitFetchedBatches(
+  bytes: Uint8Array,
+  fetchOffset: number,
+  abortedTransactions: readonly AbortedTransaction[] | null,
+  partitionName: string,
+): FetchedBatch[] {
+  const batches: FetchedBatch[] = []
+  const aborted = new AbortedBatchFilter(abortedTransactions ?? [])
+  forEachBatch(bytes, (header, start) => {
+    // With zero-copy fetch, brokers do not verify every batch that they send.
+    if (!verifyBatchCrc(bytes, start, header.sizeBytes))
+      throw new CorruptBatchError(
+        `${partitionName}: the batch at offset ${header.baseOffset} is corrupt (checksum ` +
+          'mismatch). Retry in a minute, and run `trimaran why` if it fails again',
+      )
+    const isVisible = !aborted.isAborted(header, bytes, start) && !header.isControl
+    const fromOffset = batches.at(-1)?.nextOffset ?? fetchOffset
+    const nextOffset = Math.max(fromOffset, header.lastOffset + 1)
+    batches.push({ bytes, start, isVisible, fromOffset, nextOffset })
+  })
+  return batches
+}
+
+/** Calls `visit` for each record of the batch that a consumer receives. */
+export function forEachVisibleRecord(
+  { bytes, start, isVisible, fromOffset }: FetchedBatch,
+  visit: (record: FetchedRecord) => void,
+): void {
+  if (!isVisible) return
+  const { header, records } = decodeBatch(bytes, start)
+  const { timestampType, partitionLeaderEpoch: leaderEpoch } = header
+  // The fields are listed, because spreading a record takes longer than decoding it.
+  for (const { offset, timestampMs, key, value, headers } of records)
+    if (offset >= fromOffset)
+      visit({ offset, timestampMs, key, value, headers, timestampType, leaderEpoch })
+}
+
+/**
+ * Decodes one partition of a Fetch response, and returns the visible records from `nextOffset` on
+ * and the next fetch offset.
  */
 export function decodeFetchedRecords(
   records: Uint8Array,
@@ -35,23 +88,8 @@ export function decodeFetchedRecords(
   abortedTransactions: readonly AbortedTransaction[] | null,
   partitionName: string,
 ): { readonly records: FetchedRecord[]; readonly nextOffset: number } {
+  const batches = splitFetchedBatches(records, nextOffset, abortedTransactions, partitionName)
   const visible: FetchedRecord[] = []
-  let next = nextOffset
-  const aborted = new AbortedBatchFilter(abortedTransactions ?? [])
-  forEachBatch(records, (header, batchStart) => {
-    // With zero-copy fetch, brokers do not verify every batch that they send.
-    if (!verifyBatchCrc(records, batchStart, header.sizeBytes))
-      throw new CorruptBatchError(
-        `${partitionName}: the batch at offset ${header.baseOffset} is corrupt (checksum ` +
-          'mismatch). Retry in a minute, and run `trimaran why` if it fails again',
-      )
-    if (!aborted.isAborted(header, records, batchStart) && !header.isControl) {
-      const { timestampType, partitionLeaderEpoch: leaderEpoch } = header
-      for (const record of decodeBatch(records, batchStart).records) {
-        if (record.offset >= nextOffset) visible.push({ ...record, timestampType, leaderEpoch })
-      }
-    }
-    next = Math.max(next, header.lastOffset + 1)
-  })
-  return { records: visible, nextOffset: next }
+  for (const batch of batches) forEachVisibleRecord(batch, record => visible.push(record))
+  return { records: visible, nextOffset: batches.at(-1)?.nextOffset ?? nextOffset }
 }

@@ -1,6 +1,11 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { apis, errorCodes, errorInfo, type IncomingResponseOf } from '@trimaran/protocol'
-import { decodeFetchedRecords, type FetchedRecord } from './fetched-records.ts'
+import {
+  forEachVisibleRecord,
+  splitFetchedBatches,
+  type FetchedBatch,
+  type FetchedRecord,
+} from './fetched-records.ts'
 import type { ClusterClient, TopicMetadata } from '../cluster-client.ts'
 import { ClientError, ConnectionError } from '../errors.ts'
 import { requestOffsets } from '../list-offsets.ts'
@@ -25,6 +30,11 @@ export interface Position {
   highWatermark: number
 }
 
+interface BufferedBatch {
+  readonly position: Position
+  readonly batch: FetchedBatch
+}
+
 type TopicResponses = IncomingResponseOf<typeof apis.fetch>['responses']
 
 /** The `listOffsets` timestamp for the log start offset. */
@@ -38,6 +48,22 @@ const partitionMaxBytes = 1024 * 1024
 const retryBackoffMs = 50
 
 const isBehind = ({ nextOffset, highWatermark }: Position): boolean => nextOffset < highWatermark
+
+/** Lists the fields, because spreading a record takes longer than decoding it. */
+const toConsumedRecord = (
+  record: FetchedRecord,
+  { topic, partition }: Position,
+): ConsumedRecord => ({
+  offset: record.offset,
+  timestampMs: record.timestampMs,
+  key: record.key,
+  value: record.value,
+  headers: record.headers,
+  timestampType: record.timestampType,
+  leaderEpoch: record.leaderEpoch,
+  topic,
+  partition,
+})
 
 /** The leader could not read its disk or tiered storage. */
 const isStorageFailure = (errorCode: number): boolean =>
@@ -101,6 +127,11 @@ export interface ReaderOptions {
   readonly readCommitted: boolean
   readonly maxWaitMs?: number
   /**
+   * If set, a poll ends with the batch that reaches this many records, and later polls return the
+   * rest of the fetch. Records that are decoded shortly before their use cost less to collect.
+   */
+  readonly pollRecordsTarget?: number | undefined
+  /**
    * The offset reset policy, like Kafka's `auto.offset.reset`. It applies when a fetch returns
    * OFFSET_OUT_OF_RANGE, for example after retention or topic recreation. Without it, `poll`
    * throws, as with `auto.offset.reset=none`.
@@ -121,11 +152,14 @@ export class PartitionReader {
   readonly #client: ClusterClient
   readonly #readCommitted: boolean
   readonly #maxWaitMs: number
+  readonly #pollRecordsTarget: number
   readonly #resetPolicy: ReaderOptions['whenGone']
   /** Positions whose last fetch returned OFFSET_OUT_OF_RANGE. */
   readonly #outOfRange = new Set<Position>()
   readonly #corruptSince = new WeakMap<Position, { offset: number; atMs: number }>()
   #positions: readonly Position[] = []
+  /** The batches that were fetched but not returned yet, with the next one last. */
+  #buffered: BufferedBatch[] = []
   readonly #topics = new Map<string, TopicMetadata>()
   /**
    * Topics whose metadata is refreshed on next use. In-flight fetches still need the old metadata.
@@ -136,11 +170,13 @@ export class PartitionReader {
     this.#client = client
     this.#readCommitted = options.readCommitted
     this.#maxWaitMs = options.maxWaitMs ?? maxWaitMs
+    this.#pollRecordsTarget = options.pollRecordsTarget ?? Infinity
     this.#resetPolicy = options.whenGone
   }
 
   assign(positions: readonly Position[]): void {
     this.#outOfRange.clear()
+    this.#buffered = []
     this.#positions = positions
   }
 
@@ -155,8 +191,12 @@ export class PartitionReader {
     )
   }
 
-  /** Fetches once from every leader. By default it waits half a second at most for data. */
+  /**
+   * Fetches once from every leader, unless batches of the previous fetch remain. By default it
+   * waits half a second at most for data.
+   */
   async poll(waitMs: number = this.#maxWaitMs): Promise<ConsumedRecord[]> {
+    if (this.#buffered.length > 0) return this.#decodeBuffered()
     for (const position of this.#outOfRange) await this.#resetOffset(position)
     const groups = new Map<number, Position[]>()
     for (const position of this.#positions) {
@@ -180,7 +220,8 @@ export class PartitionReader {
       ),
     )
     const topics = responses.flat()
-    const records = this.#handleResponses(positions, topics)
+    this.#buffered = this.#handleResponses(positions, topics).reverse()
+    const records = this.#decodeBuffered()
     // A broker responds to an error at once, so the caller would retry in a busy loop.
     const hasError = topics.some(({ partitions }) =>
       partitions.some(({ errorCode }) => errorInfo(errorCode).retriable),
@@ -240,13 +281,9 @@ export class PartitionReader {
     }
   }
 
-  /**
-   * Decodes the records and advances the positions. If it throws, no position advances, because the
-   * caller would never receive the records decoded so far.
-   */
-  #handleResponses(positions: readonly Position[], responses: TopicResponses): ConsumedRecord[] {
-    const consumed: ConsumedRecord[] = []
-    const nextOffsets = new Map<Position, number>()
+  /** Handles the errors of a fetch, and returns its batches. */
+  #handleResponses(positions: readonly Position[], responses: TopicResponses): BufferedBatch[] {
+    const fetched: BufferedBatch[] = []
     for (const response of responses) {
       for (const data of response.partitions) {
         const position = positions.find(
@@ -263,19 +300,35 @@ export class PartitionReader {
         position.highWatermark = this.#readCommitted ? data.lastStableOffset : data.highWatermark
         if (data.records === null) continue
         const aborted = this.#readCommitted ? data.abortedTransactions : null
-        const { records, nextOffset } = decodeFetchedRecords(
-          data.records,
-          position.nextOffset,
-          aborted,
-          toPartitionName(position),
-        )
-        for (const record of records) {
-          consumed.push({ ...record, topic: position.topic, partition: position.partition })
-        }
-        nextOffsets.set(position, nextOffset)
+        const name = toPartitionName(position)
+        for (const batch of splitFetchedBatches(data.records, position.nextOffset, aborted, name))
+          fetched.push({ position, batch })
       }
     }
+    return fetched
+  }
+
+  /**
+   * Decodes records and advances the positions. If it throws, no position advances, because the
+   * caller would never receive the records decoded so far.
+   */
+  #decodeBuffered(): ConsumedRecord[] {
+    const consumed: ConsumedRecord[] = []
+    const nextOffsets = new Map<Position, number>()
+    // If decoding throws, the remaining batches are dropped and fetched again.
+    const buffered = this.#buffered
+    this.#buffered = []
+    while (consumed.length < this.#pollRecordsTarget) {
+      const next = buffered.pop()
+      if (next === undefined) break
+      const { position, batch } = next
+      // A batch that does not continue at the position was fetched before a seek.
+      if (batch.fromOffset !== (nextOffsets.get(position) ?? position.nextOffset)) continue
+      forEachVisibleRecord(batch, record => consumed.push(toConsumedRecord(record, position)))
+      nextOffsets.set(position, batch.nextOffset)
+    }
     for (const [position, nextOffset] of nextOffsets) position.nextOffset = nextOffset
+    this.#buffered = buffered
     return consumed
   }
 

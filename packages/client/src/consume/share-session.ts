@@ -163,7 +163,8 @@ export class ShareSession {
     const { records, gaps } = selectAcquired(sent, data.acquiredRecords)
     for (const gap of gaps) this.acknowledge(topicPartition, { ...gap, type: acknowledgeTypes.gap })
     const { topic, partition } = topicPartition
-    return records.map(record => ({ ...record, topic, partition, ...lock }))
+    const shared = { topic, partition, ...lock }
+    return records.map(record => Object.assign(record, shared))
   }
 
   acknowledge(topicPartition: ResolvedPartition, acknowledgement: Acknowledgement): void {
@@ -267,7 +268,8 @@ const isTransient = (errorCode: number): boolean =>
 
 /**
  * Returns the records in the acquired ranges, and the gaps: acquired offsets that have no record.
- * Leaders send complete batches, so `sent` may also contain records that were not acquired.
+ * Leaders send complete batches, so `sent` may also contain records that were not acquired. The
+ * acquired ones are extended in place, because spreading a record takes longer than decoding it.
  */
 export function selectAcquired<Sent extends { readonly offset: number }>(
   sent: readonly Sent[],
@@ -281,7 +283,7 @@ export function selectAcquired<Sent extends { readonly offset: number }>(
     for (let record; (record = sent[index]) !== undefined && record.offset <= lastOffset; index++) {
       if (record.offset < next) continue
       if (record.offset > next) gaps.push({ firstOffset: next, lastOffset: record.offset - 1 })
-      records.push({ ...record, deliveryCount })
+      records.push(Object.assign(record, { deliveryCount }))
       next = record.offset + 1
     }
     if (next <= lastOffset) gaps.push({ firstOffset: next, lastOffset })

@@ -39,7 +39,7 @@ export interface GroupOptions extends GroupMemberOptions {
 }
 
 /** The topics, group and start position of a `Subscription`. */
-export interface SubscriptionOptions {
+export interface SubscriptionOptions extends Pick<ReaderOptions, 'pollRecordsTarget'> {
   /** Called every few seconds to discover new topics and partitions. */
   readonly findTopics: () => Promise<readonly TopicMetadata[]>
   /** If null, the subscription reads all partitions and commits nothing. */
@@ -66,6 +66,13 @@ export type NextOffset = AssignedPartition & { readonly offset: number }
 const metadataRefreshMs = 5000
 /** Replaces `metadataRefreshMs` while no topic matches. */
 const emptyRefreshMs = 100
+
+/** Relies on the order of a poll, in which the records of a partition are adjacent. */
+export const lastOfEachPartition = (records: readonly ConsumedRecord[]): ConsumedRecord[] =>
+  records.filter(
+    ({ topic, partition }, index) =>
+      records[index + 1]?.partition !== partition || records[index + 1]?.topic !== topic,
+  )
 
 /**
  * Consumes topics, with or without a group, and adapts to changes in topics, partitions and
@@ -116,6 +123,7 @@ export class Subscription {
     const mayReset = autoOffsetReset !== 'none'
     this.#reader = new PartitionReader(client, {
       readCommitted,
+      pollRecordsTarget: options.pollRecordsTarget,
       ...(mayReset && { whenGone: resetPolicy }),
     })
   }
@@ -169,10 +177,7 @@ export class Subscription {
     const { positions } = this.#reader
     const before = positions.map(({ nextOffset }) => nextOffset)
     const records = await this.#reader.poll(waitMs)
-    const lastRecords = records.filter(
-      ({ topic, partition }, index) =>
-        records[index + 1]?.partition !== partition || records[index + 1]?.topic !== topic,
-    )
+    const lastRecords = lastOfEachPartition(records)
     const lastOffsets = new Map(lastRecords.map(record => [toPartitionName(record), record.offset]))
     for (const [index, { topic, partition, nextOffset: next }] of positions.entries()) {
       if (next === before[index]) continue

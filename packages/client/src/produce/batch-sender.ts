@@ -33,7 +33,7 @@ export interface OutgoingRecord {
   readonly key: Uint8Array | null
   readonly value: Uint8Array | null
   readonly headers?: readonly RecordHeader[]
-  readonly timestampMs?: number
+  readonly timestampMs?: number | undefined
 }
 
 interface SenderOptions extends DeliveryOptions {

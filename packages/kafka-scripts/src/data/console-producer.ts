@@ -130,13 +130,14 @@ async function sendLines(
   stop: StopSignal,
 ): Promise<void> {
   const isTerminal = process.stdin.isTTY === true && process.stdout.isTTY === true
-  const lines = readLines(untilStopped(process.stdin, stop))
+  let lineNumber = 0
   try {
-    for (let lineNumber = 1; ; lineNumber++) {
-      if (isTerminal) process.stdout.write('>')
-      const next = await lines.next()
-      if (next.done === true) return
-      if ((await stop.race(send(next.value, lineNumber))) === 'stopped') return
+    if (isTerminal) process.stdout.write('>')
+    for await (const lines of readLines(untilStopped(process.stdin, stop))) {
+      for (const line of lines) {
+        if ((await stop.race(send(line, ++lineNumber))) === 'stopped') return
+        if (isTerminal) process.stdout.write('>')
+      }
     }
   } finally {
     // An open pipe would keep the process alive.

@@ -78,11 +78,12 @@ export function messageFormatter(settings: ReadonlyMap<string, string>): Formatt
   const wanted = parts
     .filter(([name]) => lenientBooleanSetting(settings, name, name === 'print.value'))
     .map(([, part]) => part)
-  return record =>
-    Buffer.concat(
-      wanted.flatMap((part, index) => [
-        ...part(record),
-        index === wanted.length - 1 ? lineEnd : separator,
-      ]),
-    )
+  return record => {
+    const pieces: Uint8Array[] = []
+    for (const part of wanted) {
+      for (const piece of part(record)) pieces.push(piece)
+      pieces.push(part === wanted.at(-1) ? lineEnd : separator)
+    }
+    return Buffer.concat(pieces)
+  }
 }
