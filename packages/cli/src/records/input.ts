@@ -36,9 +36,9 @@ type Input = AsyncIterable<Uint8Array>
 const rawBytesMax = 100 * 1024 * 1024
 
 /**
- * Validates the options eagerly, so that a usage error cannot auto-create a topic. The reader yields
- * the records of one chunk of input at a time. It parses them as they are iterated, so the records
- * before an invalid line are still returned.
+ * Validates the options eagerly, so that a usage error cannot auto-create a topic. The reader
+ * yields the records of one chunk of input at a time. It parses them as they are iterated, so the
+ * records before an invalid line are still returned.
  */
 export function createInputReader(
   options: InputOptions,

@@ -1,16 +1,14 @@
 /** The commands and library calls that the bulk benchmark measures. */
-import { appendFileSync, globSync, writeFileSync } from 'node:fs'
+import { globSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { must } from '@trimaran/common'
-import { encodeBatch } from '@trimaran/protocol'
-import * as kafkaNode from '@trimaran/test-support/kafka-import/kafka-node'
 import { run as runCommand, Running } from '../../../support/run.ts'
 import { poll } from '../client.ts'
 import { createLoadTopic } from '../cluster.ts'
 import { cpuTimeMs } from '../processes.ts'
 import { nodePortCount } from './bulk-node.ts'
 import type { BulkRun } from './bulk-run.ts'
-import { type lineFormats, orderJson, schemaTexts } from './orders.ts'
+import { type lineFormats, schemaTexts } from './orders.ts'
 
 /** Each function returns a CPU time in milliseconds. */
 interface Measurements {
@@ -112,27 +110,13 @@ const verify: Item = {
   },
 }
 
-/** This many records fill a batch of the Java producer's default size. */
-const recordsPerKafkaBatch = 150
-
 const importNode: Item = {
   size: usualSize,
   reference: 'cp',
   async prepare(run) {
     const source = run.newDirectory()
-    kafkaNode.formatDirectory(source)
-    const values = [kafkaNode.broker(1), ...kafkaNode.topic('orders')]
-    kafkaNode.writeMetadataLog(source, [{ epoch: 1, values }])
-    kafkaNode.writePartition(source, 'orders', [])
-    for (let baseOffset = 0; baseOffset < run.size; baseOffset += recordsPerKafkaBatch) {
-      const length = Math.min(recordsPerKafkaBatch, run.size - baseOffset)
-      const records = Array.from({ length }, (_, at) => ({
-        value: Buffer.from(orderJson(baseOffset + at)),
-        timestampMs: Date.now(),
-      }))
-      const batch = encodeBatch({ baseOffset, partitionLeaderEpoch: 0, records })
-      appendFileSync(join(source, 'orders-0', kafkaNode.firstSegment), batch)
-    }
+    const program = join(import.meta.dirname, 'kafka-directory.mjs')
+    await run.measure([process.execPath, program, source, String(run.size)])
     return {
       trimaran: () =>
         run.measure(run.trimaran('import', source, '-o', `log.dirs=${run.newDirectory()}`)),

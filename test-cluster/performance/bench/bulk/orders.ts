@@ -1,7 +1,7 @@
 /** The records of the bulk benchmark: orders of about 100 bytes of JSON, and their schemas. */
 import { appendFileSync, writeFileSync } from 'node:fs'
 
-export const orderJson = (id: number): string =>
+const orderJson = (id: number): string =>
   JSON.stringify({
     id,
     customer: `customer-${id % 9973}`,
