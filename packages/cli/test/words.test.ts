@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import { parseBootstrap, murmur2, partitionForKey } from '@trimaran/client'
+import { OutputBuffer } from '@trimaran/client/output-buffer'
 import { serverProperties } from '@trimaran/local-cluster/processes/node-config'
 import { formatCount } from '@trimaran/common/tool'
 import { createRecordFormatter as bytesFormatter } from '../src/records/formats.ts'
@@ -56,7 +57,11 @@ test('a record prints in every format', () => {
       valueEncoding: 'text',
       isTerminal: false,
     })
-    return (each: never) => String(print(each))
+    return (each: never) => {
+      const output = new OutputBuffer()
+      print(each, output)
+      return String(output.take())
+    }
   }
   expect(formatter('value')(record)).toBe('v\n')
   expect(formatter('key-value')(record)).toBe('k\tv\n')
