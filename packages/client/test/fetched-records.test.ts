@@ -91,3 +91,10 @@ test('a batch with a wrong checksum is rejected', () => {
     'orders-3: the batch at offset 7 is corrupt',
   )
 })
+
+// The chaos checks find such a fault of a broker only if the reader passes it on.
+test('batches that repeat or go back in offset are not hidden', () => {
+  const records = log(written(5, 7, 'a'), written(5, 7, 'b'), written(4, 7, 'c'))
+  const read = decodeFetchedRecords(records, 4, null, 'orders-0')
+  expect([valuesOf(read), read.nextOffset]).toEqual([['a', 'b', 'c'], 6])
+})

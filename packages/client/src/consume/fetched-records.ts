@@ -31,9 +31,14 @@ export interface FetchedBatch {
   readonly start: number
   /** False for a control batch, and for a batch of an aborted transaction. */
   readonly isVisible: boolean
-  /** The fetch offset before this batch. Brokers send complete batches, which may start earlier. */
+  /**
+   * The offset that was requested. Brokers send complete batches, so earlier records are skipped.
+   * Records that repeat an offset of the same response are not, because that would hide a fault.
+   */
+  readonly fetchOffset: number
+  /** The reader's position before this batch. */
   readonly fromOffset: number
-  /** The fetch offset after this batch. */
+  /** The reader's position after this batch. */
   readonly nextOffset: number
 }
 
@@ -59,14 +64,14 @@ export function splitFetchedBatches(
     const isVisible = !aborted.isAborted(header, bytes, start) && !header.isControl
     const fromOffset = batches.at(-1)?.nextOffset ?? fetchOffset
     const nextOffset = Math.max(fromOffset, header.lastOffset + 1)
-    batches.push({ bytes, start, isVisible, fromOffset, nextOffset })
+    batches.push({ bytes, start, isVisible, fetchOffset, fromOffset, nextOffset })
   })
   return batches
 }
 
 /** Calls `visit` for each record of the batch that a consumer receives. */
 export function forEachVisibleRecord(
-  { bytes, start, isVisible, fromOffset }: FetchedBatch,
+  { bytes, start, isVisible, fetchOffset }: FetchedBatch,
   visit: (record: FetchedRecord) => void,
 ): void {
   if (!isVisible) return
@@ -74,7 +79,7 @@ export function forEachVisibleRecord(
   const { timestampType, partitionLeaderEpoch: leaderEpoch } = header
   // The fields are listed, because spreading a record takes longer than decoding it.
   for (const { offset, timestampMs, key, value, headers } of records)
-    if (offset >= fromOffset)
+    if (offset >= fetchOffset)
       visit({ offset, timestampMs, key, value, headers, timestampType, leaderEpoch })
 }
 
