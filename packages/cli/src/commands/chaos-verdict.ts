@@ -61,7 +61,8 @@ export function verdictLines(
 
 /**
  * Notes how many records were not checked for loss. `leaderOnly` counts those acknowledged with
- * acks=1, which have no durability guarantee and are checked only with `--count-acks-1`.
+ * acks=1. They are checked only with `--count-acks-1`, because a history may come from Apache
+ * Kafka, which can lose them.
  */
 const uncheckedRecordsText = (leaderOnly: number, countLeaderAcks: boolean): string =>
   leaderOnly === 0 || countLeaderAcks

@@ -51,7 +51,7 @@ export const chaos = commandGroup(
         ),
         '--acks <acks>': oneOf(
           ['all', '1'],
-          'producer acks; with 1, records may be lost and the verdict lists them',
+          'producer acks; a lost record fails the run with either',
         ),
         '-z, --compression <codec>': oneOf(
           ['none', 'gzip', 'snappy', 'lz4', 'zstd'],
@@ -120,7 +120,7 @@ export const chaos = commandGroup(
       arguments: [['<file>', 'a history written by `chaos run` or any other client']],
       options: {
         '--count-acks-1':
-          'also count lost records that were acknowledged with acks=1, as `chaos run --acks 1` does; these have no durability guarantee',
+          'also count lost records that were acknowledged with acks=1, as `chaos run --acks 1` does; Trimaran keeps these, but Apache Kafka does not promise to',
         ...jsonOption,
       },
       examples: [
