@@ -26,11 +26,11 @@ afterEach(() => {
   vi.restoreAllMocks()
 })
 
-function open(fileCount) {
+function open(fileCount, coreCount = 2) {
   const root = mkdtempSync(join(tmpdir(), 'small-writes-'))
   const logEvent = vi.fn<() => void>()
   const start = vi.spyOn(WriteThread, 'start')
-  const smallWrites = new SmallWrites(logEvent)
+  const smallWrites = new SmallWrites(logEvent, coreCount)
   const failed = error => expect.fail(error)
   const disk = new WriteBehindDisk({ disk: new NodeDisk(root, smallWrites), root: 'logs', failed })
   disk.makeDirectory('logs')
@@ -52,8 +52,8 @@ function open(fileCount) {
   return { root, disk, smallWrites, logEvent, thread, appendToAll, contents }
 }
 
-async function openWithThread(fileCount) {
-  const opened = open(fileCount)
+async function openWithThread(fileCount, coreCount) {
+  const opened = open(fileCount, coreCount)
   for (let count = 0; count <= overlappingWritesMin; count++)
     opened.smallWrites.onPoolWriteStarted(1)
   while (!opened.smallWrites.hasThread) await setImmediate()
@@ -142,8 +142,8 @@ async function appendWhile(interrupt, { appendToAll, contents, smallWrites }) {
   expect(new Set(contents())).toEqual(new Set([expected]))
 }
 
-test('no write is lost when the thread is terminated', async () => {
-  const opened = await openWithThread(100)
+test.for([1, 2])('no write is lost when the thread is terminated, with %i cores', async cores => {
+  const opened = await openWithThread(100, cores)
   await appendWhile(() => opened.thread().end(), opened)
   expect(opened.logEvent).not.toHaveBeenCalled()
 })
@@ -180,4 +180,27 @@ test('only many concurrent small writes start a thread, which idles when they be
   expect(smallWrites.hasThread).toBe(true)
   vi.advanceTimersByTime(2_000)
   expect(smallWrites.hasThread).toBe(false)
+})
+
+test('with one core, a single writer starts the thread too', async () => {
+  vi.useFakeTimers({ toFake: ['setTimeout'] })
+  const { thread, appendToAll } = open(1, 1)
+  for (let count = 0; count < overlappingWritesMin; count++) await appendToAll(() => 'x')
+  expect(thread()).toBeDefined()
+})
+
+test('with one core, the event loop stops sleeping for batches after a slow one', async () => {
+  const { appendToAll, contents } = await openWithThread(1, 1)
+  // The thread is not woken before the sleep has timed out, as if its disk were slow.
+  const { notify, wait } = Atomics
+  vi.spyOn(Atomics, 'notify').mockImplementation((...args) => {
+    queueMicrotask(() => notify(...args))
+    return 0
+  })
+  const sleep = vi.spyOn(Atomics, 'wait').mockImplementation(wait)
+  for (let count = 0; count < 10; count++) await appendToAll(() => 'x')
+  expect(contents()).toEqual(['x'.repeat(10)])
+  // A thread that is not asleep yet finds a batch without being woken.
+  expect(sleep.mock.calls.length).toBeLessThan(10)
+  expect(new Set(sleep.mock.calls.map(call => call[3]))).toEqual(new Set([1]))
 })

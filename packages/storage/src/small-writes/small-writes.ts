@@ -1,3 +1,4 @@
+import { availableParallelism } from 'node:os'
 import { getSystemErrorMessage, getSystemErrorName } from 'node:util'
 import { type GroupWriter, type GroupWriteResult, type LogEvent, must } from '@trimaran/common'
 import { realTimers } from '@trimaran/runtime/real-timers'
@@ -35,6 +36,7 @@ export class SmallWrites implements GroupWriter {
   #sizes: number[] = []
   #isSubmitted = false
   readonly #logEvent: LogEvent
+  readonly #hasOneCore: boolean
   #thread: WriteThread | null = null
   #checkTimer: NodeJS.Timeout | null = null
   #inFlightCount = 0
@@ -45,7 +47,8 @@ export class SmallWrites implements GroupWriter {
    */
   #idleChecks = 0
 
-  constructor(logEvent: LogEvent) {
+  constructor(logEvent: LogEvent, coreCount = availableParallelism()) {
+    this.#hasOneCore = coreCount === 1
     this.#logEvent = logEvent
   }
 
@@ -94,7 +97,9 @@ export class SmallWrites implements GroupWriter {
   }
 
   onPoolWriteStarted(sizeBytes: number): void {
-    if (sizeBytes <= smallWriteBytesMax && this.#inFlightCount++ > 0) this.#countOverlaps(1)
+    if (sizeBytes > smallWriteBytesMax) return
+    // With one core, the thread is cheaper even for a single write (see `WriteThread`).
+    if (this.#inFlightCount++ > 0 || this.#hasOneCore) this.#countOverlaps(1)
   }
 
   onPoolWriteEnded(sizeBytes: number): void {
@@ -105,7 +110,7 @@ export class SmallWrites implements GroupWriter {
     this.#overlapCount += count
     if (this.#overlapCount >= overlappingWritesMin / 10) this.#idleChecks = 0
     if (this.#overlapCount === overlappingWritesMin)
-      this.#thread ??= WriteThread.start(this.#logEvent)
+      this.#thread ??= WriteThread.start(this.#logEvent, this.#hasOneCore)
     this.#checkTimer ??= setTimeout(() => this.#check(), checkIntervalMs).unref()
   }
 

@@ -4,27 +4,34 @@ import { statelessWorkerOptions } from '@trimaran/runtime/threads/light-thread'
 import { batchBytesMax, countAt, newWriteBatch, ownerAt, owners, writesMax } from './write-batch.ts'
 
 const failureMessage = 'write thread failed, falling back to the thread pool'
+/** Enough for the writes of about a hundred files to reach the page cache. */
+const handoverMsMax = 1
+/** After a handover has timed out, this many batches do without, so a slow disk costs little. */
+const batchesWithoutHandover = 32
 
 /** Performs a batch of writes at a time on a thread. */
 export class WriteThread {
   readonly #batch = newWriteBatch()
   readonly #bytes = Buffer.from(this.#batch.bytes.buffer)
   readonly #worker: Worker
+  readonly #sharesCore: boolean
+  #skippedHandoversLeft = 0
   #count = 0
   #sizeBytes = 0
   #state: 'starting' | 'ready' | 'ended' = 'starting'
 
-  /** Returns null if the thread cannot be created. */
-  static start(logEvent: LogEvent): WriteThread | null {
+  /** Returns null if the thread cannot be created. `sharesCore` is true if there is one core. */
+  static start(logEvent: LogEvent, sharesCore: boolean): WriteThread | null {
     try {
-      return new WriteThread(logEvent)
+      return new WriteThread(logEvent, sharesCore)
     } catch (err) {
       logEvent('warn', failureMessage, unexpectedErrorFields('the write thread', err))
       return null
     }
   }
 
-  private constructor(logEvent: LogEvent) {
+  private constructor(logEvent: LogEvent, sharesCore: boolean) {
+    this.#sharesCore = sharesCore
     this.#worker = new Worker(new URL(siblingModuleUrl(import.meta, 'write-worker')), {
       ...statelessWorkerOptions(),
       name: 'writes',
@@ -80,13 +87,28 @@ export class WriteThread {
     control[countAt] = this.#count
     this.#count = this.#sizeBytes = 0
     Atomics.store(control, ownerAt, owners.thread)
+    Atomics.notify(control, ownerAt)
+    if (this.#sharesCore && this.#handOverCore()) return results
     // Like a write in the pool, a batch keeps the process alive.
     this.#worker.ref()
-    Atomics.notify(control, ownerAt)
     while (Atomics.load(control, ownerAt) === owners.thread)
       await Atomics.waitAsync(control, ownerAt, owners.thread).value
     this.#worker.unref()
     return results
+  }
+
+  /**
+   * With one core, the event loop cannot run while the thread writes. Sleeping until the thread is
+   * done therefore loses nothing, and saves a wake-up through the event loop. The sleep has a
+   * timeout, so a hung disk cannot block the loop. Returns true if the batch is done.
+   */
+  #handOverCore(): boolean {
+    if (this.#skippedHandoversLeft-- > 0) return false
+    const { control } = this.#batch
+    Atomics.wait(control, ownerAt, owners.thread, handoverMsMax)
+    const isDone = Atomics.load(control, ownerAt) === owners.loop
+    this.#skippedHandoversLeft = isDone ? 0 : batchesWithoutHandover
+    return isDone
   }
 
   end(): void {
