@@ -3,7 +3,8 @@
  * and encodes the result. A malformed request closes only its own connection. Handlers report all
  * other problems with error codes.
  *
- * Each request is a job of the scheduler, and a small one completes in its first time slice. A
+ * Each stage calls the next one directly, so a small request needs no task. A stage that needs more
+ * than one step returns the rest of the request as a task, which runs as a job of the scheduler. A
  * connection's requests reach their handlers in order, which pipelined Produce requests rely on.
  */
 import {
@@ -14,6 +15,7 @@ import {
   type ResponsePart,
   type Scheduler,
   schedulerOf,
+  type Steps,
   type Task,
   unexpectedErrorFields,
 } from '@trimaran/common'
@@ -34,11 +36,12 @@ import {
   type ErrorTranslator,
   type RequestHeader,
   type ServerCodec,
+  type Writer,
 } from '@trimaran/protocol'
 import { CloseConnection, type ConnectionContext } from '@trimaran/protocol/connection'
 import { type Caller, unrestricted } from '../access/caller.ts'
 import { AccessControl, authorize } from '../access/access-control.ts'
-import { resultOf } from '../access/rules.ts'
+import { type Restricted, resultOf } from '../access/rules.ts'
 import { listAdvertisedApis, apiVersions, type AdvertisedApi } from '../api/18-api-versions.ts'
 import type { AdminServices, RequestOrigin } from './context.ts'
 import type { Handler } from './handler.ts'
@@ -59,6 +62,8 @@ const logReadApiKeys: ReadonlySet<number> = new Set([apis.fetch.key, apis.listOf
 interface Entry<S> {
   readonly handler: Handler<S & RequestOrigin>
   readonly metrics: RequestMetrics
+  /** True if the handler may stop when its client leaves. */
+  readonly isRead: boolean
   /** Indexed by version, and built on first use. */
   readonly formats: Format[]
 }
@@ -69,6 +74,9 @@ interface Format {
 }
 
 type Response = readonly ResponsePart[] | null
+/** The stages of a request that are left after one of them needs more than one step. */
+type Rest = Task<Response | Promise<Response>>
+type Progress = Response | Promise<Response> | Rest
 
 /** What is kept of a request until its response. */
 interface Exchange<S> {
@@ -84,6 +92,9 @@ interface Exchange<S> {
   mergeResponse: ((response: unknown) => unknown) | null
   /** The body of a Fetch response, which may have to be encoded again. */
   fetched: FetchResponse | null
+  /** True once the handler has returned, even if it returned a task or a promise. */
+  isHandled: boolean
+  isFailed: boolean
 }
 
 export class Dispatcher<S extends AdminServices> {
@@ -108,6 +119,7 @@ export class Dispatcher<S extends AdminServices> {
       this.#entries.set(handler.api.key, {
         handler,
         metrics: services.metrics.forApi(handler.api.key, handler.api.name),
+        isRead: readOnlyApiKeys.has(handler.api.key) || logReadApiKeys.has(handler.api.key),
         formats: [],
       })
     }
@@ -153,8 +165,10 @@ export class Dispatcher<S extends AdminServices> {
         quota: null,
         mergeResponse: null,
         fetched: null,
+        isHandled: false,
+        isFailed: false,
       }
-      const response = this.#run(exchange, this.#serve(exchange, reader))
+      const response = this.#start(exchange, reader)
       if (!job.isDispatched && connection.hasFailed !== true) job.delayLaterRequests()
       return Promise.resolve(response)
     } catch (error) {
@@ -163,124 +177,203 @@ export class Dispatcher<S extends AdminServices> {
     }
   }
 
-  #run(
-    exchange: Exchange<S>,
-    task: Task<Response | Promise<Response>>,
-  ): Response | Promise<Response> {
+  #start(exchange: Exchange<S>, reader: Reader): Response | Promise<Response> {
     try {
-      const { job } = exchange
-      const started = job.client.isSliceOver
-        ? this.#scheduler.enqueue(job, task)
-        : this.#scheduler.run(job, task)
-      // A promise adopts the promise that the task returns.
-      const response = started as Response | Promise<Response>
-      if (!(response instanceof Promise)) return response
-      return response.catch((error: unknown) => this.#fail(exchange, error))
+      exchange.job.onSliceStart(exchange.startMs)
+      return this.#continue(exchange, exchange.startMs, this.#decode(exchange, reader))
     } catch (error) {
+      failUnlessHandled(exchange)
       return Promise.resolve().then(() => this.#fail(exchange, error))
     }
   }
 
-  *#serve(exchange: Exchange<S>, reader: Reader): Task<Response | Promise<Response>> {
+  /** Accounts for the stages that ran since `startMs` as for a slice, and schedules the rest. */
+  #continue(
+    exchange: Exchange<S>,
+    startMs: number,
+    progress: Progress,
+  ): Response | Promise<Response> {
     const { job } = exchange
-    let outcome: unknown
+    const endMs = this.#services.clock.monotonicMs()
+    this.#scheduler.report(job, startMs, endMs - startMs)
+    void job.onSliceEnd(endMs, 1, false)
+    if (!isTask(progress)) return progress
+    const started =
+      job.stage === 'decoding' && job.client.isSliceOver
+        ? this.#scheduler.enqueue(job, progress)
+        : this.#scheduler.run(job, progress)
+    // A promise adopts the promise that the task returns.
+    const response = started as Response | Promise<Response>
+    if (!(response instanceof Promise)) return response
+    return response.catch((error: unknown) => this.#fail(exchange, error))
+  }
+
+  #decode(exchange: Exchange<S>, reader: Reader): Progress {
+    const steps = formatOf(exchange).codec.decodeRequest(reader)
+    const mayStart =
+      exchange.earlier === undefined &&
+      exchange.job.client.isSliceOver !== true &&
+      // A simulated clock with short slices interrupts even the smallest request.
+      (this.#services.clock.sliceSteps?.() ?? Infinity) === Infinity
+    const step = mayStart ? steps.next() : null
+    if (step?.done !== true) return this.#decodeInSteps(exchange, reader, steps)
+    checkRequestNames(step.value, reader)
+    return this.#authorize(exchange, step.value)
+  }
+
+  *#decodeInSteps(exchange: Exchange<S>, reader: Reader, steps: Steps<unknown>): Rest {
+    const { earlier } = exchange
     try {
-      outcome = yield* this.#dispatch(exchange, reader)
+      // `hasFailed` cannot decide this, because a later request may have set it.
+      if (earlier !== undefined && !(yield* awaited(earlier)))
+        throw new CloseConnection('an earlier request has failed')
+      const request = yield* steps
+      checkRequestNames(request, reader)
+      yield
+      const progress = this.#authorize(exchange, request)
+      return isTask(progress) ? yield* progress : progress
     } catch (error) {
-      job.client.hasFailed = true
+      failUnlessHandled(exchange)
       throw error
     }
-    job.onDispatched?.(true)
-    if (isTask(outcome)) outcome = yield* outcome
-    if (exchange.quota !== null) {
-      const nowMs = this.#services.clock.monotonicMs()
-      exchange.quota.chargeRequest(exchange.requestBytes, nowMs - job.takeBusyMs(nowMs))
-    }
-    if (outcome instanceof Promise) return this.#respondAfter(exchange, outcome)
-    return yield* this.#respond(exchange, outcome)
   }
 
-  /** Returns what the handler returned, or the response to a denied request. */
-  *#dispatch(exchange: Exchange<S>, reader: Reader): Task<unknown> {
-    const { entry, header, job, earlier } = exchange
-    const { client: connection } = job
-    // `hasFailed` cannot decide this, because a later request may have set it.
-    if (earlier !== undefined && !(yield* awaited(earlier)))
-      throw new CloseConnection('an earlier request has failed')
-    const request = yield* formatOf(exchange).codec.decodeRequest(reader)
-    checkRequestNames(request, reader)
-    yield
+  #authorize(exchange: Exchange<S>, request: unknown): Progress {
+    const { header, job } = exchange
     job.stage = 'authorizing'
-    const caller = this.#accessControl.callerOf(connection, job.name, header)
-    exchange.quota = this.quotas.forRequest(connection, header)
+    const caller = this.#accessControl.callerOf(job.client, job.name, header)
+    exchange.quota = this.quotas.forRequest(job.client, header)
     const context = createContext(this.#services, exchange, caller)
-    const restricted =
-      caller === unrestricted ? null : yield* authorize(entry.handler, request, context)
-    const isRead = readOnlyApiKeys.has(job.apiKey) || logReadApiKeys.has(job.apiKey)
-    job.stage = isRead ? 'reading' : 'changing'
-    if (restricted === null) return entry.handler.handle(request, context)
-    if ('response' in restricted) return restricted.response
-    exchange.mergeResponse = restricted.mergeResponse
-    return entry.handler.handle(restricted.allowedRequest, context)
+    return caller === unrestricted
+      ? this.#callHandler(exchange, request, context, null)
+      : this.#authorizeInSteps(exchange, request, context)
   }
 
-  /** A new task responds, because a suspended one would retain the request and need a timer. */
-  #respondAfter(exchange: Exchange<S>, outcome: Promise<unknown>): Promise<Response> {
-    return outcome.then(body => this.#runResponse(exchange, this.#respond(exchange, body)))
+  *#authorizeInSteps(exchange: Exchange<S>, request: unknown, context: S & RequestOrigin): Rest {
+    try {
+      const restricted = yield* authorize(exchange.entry.handler, request, context)
+      const progress = this.#callHandler(exchange, request, context, restricted)
+      return isTask(progress) ? yield* progress : progress
+    } catch (error) {
+      failUnlessHandled(exchange)
+      throw error
+    }
   }
 
-  #runResponse(
+  #callHandler(
     exchange: Exchange<S>,
-    task: Task<Response | Promise<Response>>,
-  ): Response | Promise<Response> {
-    const response = this.#scheduler.run(exchange.job, task) as Response | Promise<Response>
-    if (exchange.job.apiKey !== apis.fetch.key) return response
-    // This check follows the task, because other jobs may run in the rest of its last slice.
-    return response instanceof Promise
-      ? response.then(parts => this.#dropInvalidRegions(exchange, parts))
-      : this.#dropInvalidRegions(exchange, response)
+    request: unknown,
+    context: S & RequestOrigin,
+    restricted: Restricted<unknown, unknown> | null,
+  ): Progress {
+    const { entry, job } = exchange
+    job.stage = entry.isRead ? 'reading' : 'changing'
+    let outcome: unknown
+    if (restricted === null) outcome = entry.handler.handle(request, context)
+    else if ('response' in restricted) outcome = restricted.response
+    else {
+      exchange.mergeResponse = restricted.mergeResponse
+      outcome = entry.handler.handle(restricted.allowedRequest, context)
+    }
+    exchange.isHandled = true
+    job.onDispatched?.(true)
+    return isTask(outcome)
+      ? andThen(outcome, result => this.#chargeHandler(exchange, result))
+      : this.#chargeHandler(exchange, outcome)
   }
 
-  /** Each repetition removes at least one region. */
-  #dropInvalidRegions(exchange: Exchange<S>, response: Response): Response | Promise<Response> {
+  #chargeHandler(exchange: Exchange<S>, outcome: unknown): Progress {
+    const { job, quota } = exchange
+    if (quota !== null) {
+      const nowMs = this.#services.clock.monotonicMs()
+      quota.chargeRequest(exchange.requestBytes, nowMs - job.takeBusyMs(nowMs))
+    }
+    return this.#respond(exchange, outcome)
+  }
+
+  /** `outcome` is the handler's response, or a task or promise that leads to it. */
+  #respond(exchange: Exchange<S>, outcome: unknown): Progress {
+    if (outcome instanceof Promise) return this.#respondAfter(exchange, outcome)
+    if (isTask(outcome)) return andThen(outcome, result => this.#respond(exchange, result))
+    const merged = exchange.mergeResponse === null ? outcome : exchange.mergeResponse(outcome)
+    return isTask(merged)
+      ? andThen(merged, body => this.#encodeResponse(exchange, body))
+      : this.#encodeResponse(exchange, merged)
+  }
+
+  /** No task waits for the promise, because it would retain the request and need a timer. */
+  #respondAfter(exchange: Exchange<S>, outcome: Promise<unknown>): Promise<Response> {
+    const fail = (error: unknown): never => this.#fail(exchange, error)
+    return outcome.then(body => {
+      try {
+        const startMs = this.#services.clock.monotonicMs()
+        exchange.job.onSliceStart(startMs)
+        const response = this.#continue(exchange, startMs, this.#respond(exchange, body))
+        return exchange.job.apiKey === apis.fetch.key
+          ? this.#dropInvalidRegions(exchange, response)
+          : response
+      } catch (error) {
+        return fail(error)
+      }
+    }, fail)
+  }
+
+  /**
+   * This check follows the task, because other jobs may run in the rest of its last slice. Each
+   * repetition removes at least one region.
+   */
+  #dropInvalidRegions(
+    exchange: Exchange<S>,
+    response: Response | Promise<Response>,
+  ): Response | Promise<Response> {
+    if (response instanceof Promise) {
+      return response
+        .then(parts => this.#dropInvalidRegions(exchange, parts))
+        .catch((error: unknown) => this.#fail(exchange, error))
+    }
     if (exchange.fetched === null || response?.some(isInvalidRegion) !== true) return response
     const body = withoutInvalidRegions(exchange.fetched)
-    return this.#runResponse(exchange, this.#encode(exchange, body))
+    const encoded = this.#scheduler.run(exchange.job, resultOf(this.#encode(exchange, body)))
+    return this.#dropInvalidRegions(exchange, encoded)
   }
 
-  *#respond(exchange: Exchange<S>, outcome: unknown): Task<Response | Promise<Response>> {
-    const { job, quota, mergeResponse } = exchange
-    const result = isTask(outcome) ? yield* outcome : outcome
-    if (result instanceof Promise) return this.#respondAfter(exchange, result)
-    const body = mergeResponse === null ? result : yield* resultOf(mergeResponse(result))
+  #encodeResponse(exchange: Exchange<S>, body: unknown): Progress {
+    const { job, quota } = exchange
     job.stage = 'encoding'
-    const { errors } = formatOf(exchange)
     // Handlers omit the throttle time, so it is 0 unless a quota sets it.
-    const response =
-      body === null
-        ? null
-        : yield* this.#encode(exchange, quota?.respond(body, each => each) ?? body)
-    const nowMs = this.#services.clock.monotonicMs()
-    quota?.chargeEncoding(job.takeBusyMs(nowMs))
-    const errorCode = errors.errorCode(errorCodeIn(body))
-    this.#recordMetrics(exchange, response, errorCode, nowMs)
-    if (this.#services.logLevels?.isEnabled('debug', 'requests') === true)
-      this.#logRequest(exchange, response, errorCode, nowMs)
-    return response
+    const encoded =
+      body === null ? null : this.#encode(exchange, quota?.respond(body, each => each) ?? body)
+    return isTask(encoded)
+      ? andThen(encoded, response => this.#finish(exchange, body, response))
+      : this.#finish(exchange, body, encoded)
   }
 
-  *#encode(exchange: Exchange<S>, body: unknown): Task<Response> {
+  #encode(exchange: Exchange<S>, body: unknown): Response | Steps<Response> {
     const { entry, header, job } = exchange
     const { codec, errors } = formatOf(exchange)
     const writer = responseWriter(entry.handler.api, header.apiVersion, header.correlationId)
     if (job.apiKey === apis.fetch.key) exchange.fetched = body as FetchResponse
     // The records of a fetch have their own reservation.
     else if (job.apiKey !== apis.shareFetch.key) job.output = writer
-    yield* codec.encodeResponse(writer, body, errors)
-    return writer.finishFrame()
+    const steps = codec.encodeResponse(writer, body, errors)
+    return steps.next().done === true ? writer.finishFrame() : finishEncoding(steps, writer)
   }
 
-  #fail({ job, entry, header }: Exchange<S>, error: unknown): never {
+  #finish(exchange: Exchange<S>, body: unknown, response: Response): Response {
+    const nowMs = this.#services.clock.monotonicMs()
+    exchange.quota?.chargeEncoding(exchange.job.takeBusyMs(nowMs))
+    const errorCode = formatOf(exchange).errors.errorCode(errorCodeIn(body))
+    this.#recordMetrics(exchange, response, errorCode, nowMs)
+    if (this.#services.logLevels?.isEnabled('debug', 'requests') === true)
+      this.#logRequest(exchange, response, errorCode, nowMs)
+    return response
+  }
+
+  #fail(exchange: Exchange<S>, error: unknown): never {
+    const { job, entry, header } = exchange
+    // A task that returned a promise sees that promise's failure again.
+    if (exchange.isFailed) throw error
+    exchange.isFailed = true
     job.releaseMemory()
     job.onDispatched?.(false)
     if (error instanceof JobCancelled) {
@@ -387,6 +480,22 @@ type Parsed<S> =
       /** Positioned at the body. */
       readonly reader: Reader
     }
+
+function* andThen<Result>(task: Task<Result>, nextStage: (result: Result) => Progress): Rest {
+  const progress = nextStage(yield* task)
+  return isTask(progress) ? yield* progress : progress
+}
+
+function* finishEncoding(steps: Steps, writer: Writer): Steps<Response> {
+  yield
+  yield* steps
+  return writer.finishFrame()
+}
+
+/** The requests behind one that has not reached its handler must not overtake it. */
+function failUnlessHandled<S>({ job, isHandled }: Exchange<S>): void {
+  if (!isHandled) job.client.hasFailed = true
+}
 
 /** Creates a request's handler context. The services are its prototype, so they are not copied. */
 function createContext<S extends AdminServices>(
