@@ -1,5 +1,6 @@
 import { type Uuid, zeroUuid } from '@trimaran/common'
 import { ProtocolError } from './errors.ts'
+import { decodeName } from './recent-names.ts'
 
 /**
  * Maximum array elements per request, across all nesting levels. Decoding, handling and encoding an
@@ -18,6 +19,9 @@ export const shortStringBytesMax = 0x7fff
 /** Returns true if the text can be encoded in a message version that is not flexible. */
 export const fitsShortString = (text: string): boolean =>
   text.length * 3 <= shortStringBytesMax || Buffer.byteLength(text) <= shortStringBytesMax
+
+/** Only strings that start this early are cached, so a long list cannot evict all the others. */
+const cachedNamesEnd = 128
 
 const int64HighMin = -(2 ** 21)
 const int64HighMax = 2 ** 21
@@ -276,7 +280,11 @@ export class Reader {
   #text(lengthBytes: number): string {
     const position = this.#consume(lengthBytes)
     if (lengthBytes > this.#longestStringBytes) this.#longestStringBytes = lengthBytes
-    return lengthBytes === 0 ? '' : this.#buffer.toString('utf8', position, position + lengthBytes)
+    if (lengthBytes === 0) return ''
+    const end = position + lengthBytes
+    return position < cachedNamesEnd
+      ? decodeName(this.#buffer, position, end)
+      : this.#buffer.toString('utf8', position, end)
   }
 
   /**

@@ -86,7 +86,7 @@ test('with acks=all, the leader stays at most four chunks ahead of a busy follow
   overloadFollower(cluster)
   for (let elapsedMs = 0; elapsedMs < 6_000; elapsedMs += 100) {
     await cluster.clock.run(100)
-    expect(open.parts.length - responses.flat().length).toBeLessThanOrEqual(4 * 64)
+    expect(open.count - responses.flat().length).toBeLessThanOrEqual(4 * 64)
   }
   expect(acknowledgedCount()).toBe(800)
 })
@@ -95,7 +95,7 @@ test('the limit on uncommitted chunks costs no round trip on a long link', async
   const options = { roundTripMs: 80, count: 800, isPaced: true }
   const { cluster, open } = await afterWideProduce(options)
   await cluster.clock.run(40)
-  expect(open.parts.length).toBe(800)
+  expect(open.count).toBe(800)
 })
 
 test('a follower that has stopped fetching delays one request by 5 s, and not the next', async () => {
@@ -103,12 +103,12 @@ test('a follower that has stopped fetching delays one request by 5 s, and not th
   const { cluster, open, send } = await afterWideProduce(options)
   cluster.intercept = () => null
   await cluster.clock.run(4_900)
-  expect(open.parts.length).toBe(4 * 64)
+  expect(open.count).toBe(4 * 64)
   await cluster.clock.run(200)
-  expect(open.parts.length).toBe(800)
+  expect(open.count).toBe(800)
   const next = send()
   await cluster.clock.run(100)
-  expect(next.open.parts.length).toBe(800)
+  expect(next.open.count).toBe(800)
 })
 
 test("the waits for commits take at most half of the request's timeout, and count against it", async () => {
@@ -116,7 +116,7 @@ test("the waits for commits take at most half of the request's timeout, and coun
   const { cluster, open, results } = await afterWideProduce(options)
   cluster.intercept = () => null
   await cluster.clock.run(1_100)
-  expect(open.parts.length).toBe(800)
+  expect(open.count).toBe(800)
   await cluster.clock.run(800)
   expect(results.value).toBeUndefined()
   await cluster.clock.run(200)

@@ -24,7 +24,7 @@
  *   verifies the partition, or adds it from v12 on (KIP-890). Later produce requests on the
  *   connection queue behind it.
  */
-import { freeBuffer, type Steps, type Task, type TopicId } from '@trimaran/common'
+import { arrayOfLength, freeBuffer, type Steps, type Task, type TopicId } from '@trimaran/common'
 import type { TopicImage } from '@trimaran/metadata'
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
 import { CloseConnection } from '@trimaran/protocol/connection'
@@ -201,28 +201,31 @@ function* append(
     onWritten: () => void (reclaimMemory = context.connection.releaseRequestBytes?.(recordBytes)),
   }
   const open = produces.begin(options, countPartitions(checks), context.connection)
-  const topics: CheckedTopic[] = []
-  const buffers: Uint8Array[] = []
-  for (const check of checks) {
+  const topics = arrayOfLength<CheckedTopic>(checks.length)
+  /** All records are views of the request's frame. */
+  let anyRecords: Uint8Array | null = null
+  for (let topicIndex = 0; topicIndex < checks.length; topicIndex++) {
+    const check = checks[topicIndex] as TopicCheck
     const { name, topicId, partitionData, outcomes } = check
-    const partitions: CheckedPartition[] = []
-    topics.push({ name, topicId, partitions })
+    const partitions = arrayOfLength<CheckedPartition>(partitionData.length)
+    topics[topicIndex] = { name, topicId, partitions }
     if (partitionData.length === 0 && job.pace.endsStep()) yield
-    for (const data of partitionData) {
+    for (let at = 0; at < partitionData.length; at++) {
+      const data = partitionData[at] as TopicRequest['partitionData'][number]
       const { records } = data
       if (job.pace.endsStep(weightOf(records))) yield
       for (let wait = open.window?.nextWait(); wait; wait = open.window?.nextWait()) yield wait
-      let outcome = outcomes[partitions.length] as BatchOutcome
+      let outcome = outcomes[at] as BatchOutcome
       if (applyVerification !== null && !('errorCode' in outcome))
         outcome = applyVerification(outcome)
-      partitions.push(appendBatch(open, check, data, outcome, context))
+      partitions[at] = appendBatch(open, check, data, outcome, context)
       recordBytes += records?.length ?? 0
-      if (records !== null && records.buffer !== buffers.at(-1)?.buffer) buffers.push(records)
+      anyRecords ??= records
     }
   }
   const acknowledged = Promise.resolve(produces.finish(open))
   // The log retains the records that it still needs, so free the request while waiting for acks.
-  for (const records of buffers) freeBuffer(records)
+  if (anyRecords !== null) freeBuffer(anyRecords)
   const pending = context.requestStalls.beginProduce(acks, () => appendedPartitions(topics))
   const response = acknowledged.then(results => {
     reclaimMemory?.()
@@ -275,7 +278,7 @@ function appendBatch(
   if (isLeader && topic?.mirror) part = rejectFalseDuplicate(part, hosted, topic.mirror, image())
   replicas.produces.appendTo(open, part)
   const { recordCount } = checked.header
-  return { topic, index, sizeBytes, recordCount, outcome: open.parts.length - 1 }
+  return { topic, index, sizeBytes, recordCount, outcome: open.count - 1 }
 }
 
 const failed = (
@@ -301,17 +304,19 @@ function* buildResponse(
   context: HandlerContext,
 ): Steps<Response | null> {
   const hints = new LeaderHints(context.image(), context.connection.listenerName)
-  const responses: TopicResponse[] = []
+  const responses = arrayOfLength<TopicResponse>(topics.length)
   let firstErrorCode = 0
-  for (const { name, topicId, partitions } of topics) {
+  for (let topicIndex = 0; topicIndex < topics.length; topicIndex++) {
+    const { name, topicId, partitions } = topics[topicIndex] as CheckedTopic
     const metrics = topicMetricsOf(partitions[0]?.topic?.name ?? null, context)
-    const partitionResponses: PartitionResponse[] = []
-    responses.push({ name, topicId, partitionResponses })
+    const partitionResponses = arrayOfLength<PartitionResponse>(partitions.length)
+    responses[topicIndex] = { name, topicId, partitionResponses }
     if (partitions.length === 0 && job.pace.endsStep()) yield
-    for (const checked of partitions) {
+    for (let at = 0; at < partitions.length; at++) {
+      const checked = partitions[at] as CheckedPartition
       const response = buildPartitionResponse(checked, results, hints)
       recordMetrics(checked, response.errorCode, metrics)
-      partitionResponses.push(response)
+      partitionResponses[at] = response
       firstErrorCode ||= response.errorCode
       if (job.pace.endsStep()) yield
     }

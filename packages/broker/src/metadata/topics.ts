@@ -71,7 +71,8 @@ export function clusterView(context: {
 export class LeaderHints {
   readonly #image: Image
   readonly #listenerName: string
-  readonly #nodes = new Map<BrokerId, BrokerNode>()
+  /** Null until the first error, because most responses have none. */
+  #nodes: Map<BrokerId, BrokerNode> | null = null
 
   constructor(image: Image, listenerName: string) {
     this.#image = image
@@ -80,6 +81,7 @@ export class LeaderHints {
 
   /** Keeps the leader's endpoint for `nodes`. */
   add(leader: { readonly leaderId: BrokerId; readonly leaderEpoch: number }): void {
+    this.#nodes ??= new Map()
     if (this.#nodes.has(leader.leaderId)) return
     const node = brokerEndpoint(this.#image, leader.leaderId, this.#listenerName)
     if (node !== undefined) this.#nodes.set(leader.leaderId, node)
@@ -95,7 +97,7 @@ export class LeaderHints {
   }
 
   get nodes(): BrokerNode[] {
-    return [...this.#nodes.values()]
+    return this.#nodes === null ? [] : [...this.#nodes.values()]
   }
 }
 

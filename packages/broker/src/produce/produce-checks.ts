@@ -2,7 +2,7 @@
  * Validates a Produce request before the append. Batches that need decompression or recompression
  * are validated together by `checkBatches`, which may run on a worker thread.
  */
-import type { JobPayload, Steps, TopicId } from '@trimaran/common'
+import { arrayOfLength, type JobPayload, type Steps, type TopicId } from '@trimaran/common'
 import { type TopicImage, internalTopics, readOnlyReason } from '@trimaran/metadata'
 import {
   type apis,
@@ -98,28 +98,30 @@ function* checkTopics(
   const image = context.image()
   const { apiVersion } = context.header
   const byId = apiVersion >= 13
-  const checks: TopicCheck[] = []
-  for (const { name, topicId, partitionData } of request.topicData) {
+  const { topicData } = request
+  const checks = arrayOfLength<TopicCheck>(topicData.length)
+  // An iterator that lives across a `yield` is allocated, so the passes use indexes.
+  for (let topicIndex = 0; topicIndex < topicData.length; topicIndex++) {
+    const { name, topicId, partitionData } = topicData[topicIndex] as Request['topicData'][number]
     const topic = byId ? image.topicsById.get(topicId) : image.topicsByName.get(name)
     const rejection = validateAcksAndTopic(request, topic)
     const rules = topic && batchRules(topic, apiVersion, context, image)
-    const outcomes: BatchOutcome[] = []
-    checks.push({ name, topicId, topic, partitionData, outcomes })
+    const outcomes = arrayOfLength<BatchOutcome>(partitionData.length)
+    checks[topicIndex] = { name, topicId, topic, partitionData, outcomes }
     if (partitionData.length === 0 && job.pace.endsStep()) yield
-    for (const { index: partition, records: batch } of partitionData) {
-      if (rejection !== null) outcomes.push(rejection)
-      else if (!topic || !rules) outcomes.push(byId ? unknownTopicId : unknownPartition)
-      else if (partitionOf(topic, partition) === undefined) outcomes.push(unknownPartition)
+    for (let at = 0; at < partitionData.length; at++) {
+      const { index: partition, records: batch } = partitionData[at] as Partitions[number]
+      if (rejection !== null) outcomes[at] = rejection
+      else if (!topic || !rules) outcomes[at] = byId ? unknownTopicId : unknownPartition
+      else if (partitionOf(topic, partition) === undefined) outcomes[at] = unknownPartition
       else if (batch !== null && needsCodec(batch, rules)) {
-        const outcomeIndex = outcomes.push(unchecked) - 1
-        deferred.push({ batch, rules, topicId: topic.id, partition, outcomes, outcomeIndex })
+        outcomes[at] = unchecked
+        deferred.push({ batch, rules, topicId: topic.id, partition, outcomes, outcomeIndex: at })
       } else {
         const valid = validateProduceBatch(batch, rules)
-        outcomes.push(
-          valid.ok
-            ? toAppendPartition(request, topic.id, partition, batch as Uint8Array, valid.header)
-            : valid,
-        )
+        outcomes[at] = valid.ok
+          ? toAppendPartition(request, topic.id, partition, batch as Uint8Array, valid.header)
+          : valid
       }
       if (job.pace.endsStep(weightOf(batch))) yield
     }

@@ -1,4 +1,10 @@
-import { ClusterError, type Offset, type Timer, type TimerQueue } from '@trimaran/common'
+import {
+  arrayOfLength,
+  ClusterError,
+  type Offset,
+  type Timer,
+  type TimerQueue,
+} from '@trimaran/common'
 import { findDuplicate } from '@trimaran/log'
 import { readOnlyReason } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
@@ -42,6 +48,8 @@ type ProduceOptions = Omit<AppendRequest, 'partitions'>
 /** A produce between `begin` and `finish`. */
 export interface OpenProduce {
   readonly options: ProduceOptions
+  /** The number of batches so far. Until `finish`, the arrays may be longer. */
+  count: number
   readonly parts: (AppendPartition | MirrorAppend)[]
   readonly results: AppendResult[]
   readonly delayed: DelayedProduce
@@ -103,7 +111,7 @@ export class Produces {
   appendOrDelay(
     request: AppendRequest,
   ): readonly AppendResult[] | Promise<readonly AppendResult[]> {
-    const produce = this.begin(request)
+    const produce = this.begin(request, request.partitions.length)
     for (const part of request.partitions) this.appendTo(produce, part)
     return this.finish(produce)
   }
@@ -113,10 +121,11 @@ export class Produces {
    * them. `partitionCount` decides whether a client's produce is wide (`wide-produce.ts`).
    */
   begin(options: ProduceOptions, partitionCount = 0, client?: object): OpenProduce {
-    const results: AppendResult[] = []
+    const results = arrayOfLength<AppendResult>(partitionCount)
     return {
       options,
-      parts: [],
+      count: 0,
+      parts: arrayOfLength(partitionCount),
       results,
       delayed: new DelayedProduce(this.#context, results),
       window: this.wide.begin(partitionCount, options.timeoutMs ?? Infinity, client),
@@ -132,8 +141,9 @@ export class Produces {
     const { options, results, delayed } = produce
     const partition = this.#context.table.get(part.topicId, part.partition)
     const result = this.#appendBatch(partition, part, produce)
-    const index = results.push(result) - 1
-    produce.parts.push(part)
+    const index = produce.count++
+    results[index] = result
+    produce.parts[index] = part
     if (!partition || result.errorCode !== errorCodes.NONE) return
     const endOffset = result.lastOffset + 1
     delayed.logs[index] = partition.log
@@ -158,7 +168,8 @@ export class Produces {
    * retain the batches while the produce is delayed.
    */
   finish(produce: OpenProduce): readonly AppendResult[] | Promise<readonly AppendResult[]> {
-    const { options, parts, results, delayed } = produce
+    const { options, count, parts, results, delayed } = produce
+    if (count < results.length) results.length = parts.length = count
     if (!delayed.isPending) return results
     const response = this.#whenComplete(delayed, options.acks)
     if (options.holdsRequestMemory) this.#directoryQuotas?.track(parts, results, delayed, response)
@@ -327,7 +338,7 @@ function recordAcknowledged(partition: Partition, { lastOffset }: AppendResult):
  */
 class DelayedProduce {
   /** The log of each appended batch. */
-  readonly logs: Partition['log'][] = []
+  readonly logs: Partition['log'][]
   /** Null while batches are still being appended, although earlier ones may complete. */
   respond: ((results: readonly AppendResult[]) => void) | null = null
   readonly #clock: Context['clock']
@@ -337,7 +348,7 @@ class DelayedProduce {
    * Undefined at the indexes that are not pending. With acks=1, the others have the partition that
    * tracks acknowledgements.
    */
-  readonly #pending: (Partition | null | undefined)[] = []
+  readonly #pending: (Partition | null | undefined)[]
   #pendingCount = 0
   #timer: Timer | null = null
 
@@ -345,6 +356,8 @@ class DelayedProduce {
     this.#clock = clock
     this.#timers = timers
     this.#results = results
+    this.logs = arrayOfLength(results.length)
+    this.#pending = arrayOfLength(results.length)
   }
 
   waitFor(index: number, partition: Partition | null = null): ProducePart {
