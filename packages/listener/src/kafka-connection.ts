@@ -22,8 +22,14 @@ import type { ClosableConnectionContext } from './connection-context.ts'
 import type { ListenerContext } from './listener-context.ts'
 import { ConnectionMuter } from './flow-control/connection-muter.ts'
 import { RequestBurst } from './flow-control/request-burst.ts'
-import { actionAfterReset, readApiKey, waitsForEarlierRequests } from './request-order.ts'
+import {
+  actionAfterReset,
+  isShortLived,
+  readApiKey,
+  waitsForEarlierRequests,
+} from './request-order.ts'
 import { readSocket } from './socket-reads.ts'
+import { DirectWriter } from './socket-writes.ts'
 import { CloseConnection, type OpenConnection } from '@trimaran/protocol/connection'
 
 /**
@@ -44,6 +50,8 @@ const readAheadBytes = 64 * 1024
  */
 const defaultHalfClosedMaxMs = 10_000
 const sizeFieldBytes = 4
+/** The cost of a larger read is dominated by its bytes. */
+const smallReadBytes = 4 * 1024
 /** How long a closing connection waits for the client to close its side; see `#end`. */
 const lingerMs = 1_000
 
@@ -65,6 +73,7 @@ export class KafkaConnection {
   readonly #listener: ListenerContext
   readonly #onReleased: () => void
   readonly #frames: FrameReader
+  readonly #directWriter: DirectWriter
   readonly #arrivals = new ArrivalTimes()
   readonly #backpressure: ConnectionBackpressure
   /** Receives all input until the client has authenticated. Null afterwards, and without SASL. */
@@ -80,7 +89,8 @@ export class KafkaConnection {
   #waitingSinceMs: number | null = null
   readonly #openedMs: number
   #lastActiveMs: number
-  #zeroCopyBytes = 0
+  /** Bytes that were sent past the stream, which does not count them. */
+  #bypassedBytes = 0
   #isSendingRegions = false
   #isYielding = false
   #uncorkPending = false
@@ -103,6 +113,7 @@ export class KafkaConnection {
     authentication?: AuthenticationLimits,
   ) {
     this.#socket = socket
+    this.#directWriter = new DirectWriter(socket)
     this.context = context
     this.#listener = listener
     this.#onReleased = onReleased
@@ -204,9 +215,15 @@ export class KafkaConnection {
       this.#nextFrame !== null || this.#isYielding || this.context.mutedForMs !== undefined
     this.#arrivals.onRead(chunk.length, this.#lastActiveMs, isWaiting)
     this.#backpressure.onBytesReceived(chunk.length)
-    if (isBorrowed) this.#frames.addBorrowed(chunk)
+    // The key is only a hint, because the chunk may not start with a frame.
+    const apiKey = chunk.length < smallReadBytes ? readApiKey(chunk, sizeFieldBytes) : -1
+    if (isBorrowed) this.#frames.addBorrowed(chunk, isShortLived(apiKey))
     else this.#frames.add(markOwned(chunk))
-    this.#processFrames()
+    const mayJoin = apiKey === apis.produce.key && !isWaiting && this.#endDrain === null
+    if (this.#isYielding) this.#socket.pause()
+    else if (mayJoin && this.#listener.produceRound.join(this.#endYield, this.#lastActiveMs))
+      this.#isYielding = true
+    else this.#processFrames()
   }
 
   /** A client whose requests have to wait gets no memory beyond its read-ahead. */
@@ -311,7 +328,7 @@ export class KafkaConnection {
       context: this.context,
       openedMs: this.#openedMs,
       bytesIn: bytesRead,
-      bytesOut: bytesWritten + this.#zeroCopyBytes,
+      bytesOut: bytesWritten + this.#bypassedBytes,
     }
   }
 
@@ -348,8 +365,8 @@ export class KafkaConnection {
     if (this.context.closed) return this.#onResponse(slot, null)
     const { sendRegions } = this.#listener
     const onSent = (sizeBytes: number): void => {
-      this.#zeroCopyBytes += sizeBytes
-      this.#backpressure.onRegionsSent(this.#zeroCopyBytes + this.#socket.bytesWritten)
+      this.#bypassedBytes += sizeBytes
+      this.#backpressure.onRegionsSent(this.#bypassedBytes + this.#socket.bytesWritten)
       this.#lastActiveMs = this.#listener.nowMs()
       if (this.#inputEndedMs !== null) this.#inputEndedMs = this.#lastActiveMs
     }
@@ -417,7 +434,8 @@ export class KafkaConnection {
       done++
     }
     if (done > 0) {
-      this.#slots.splice(0, done)
+      if (done === 1) this.#slots.shift()
+      else this.#slots.splice(0, done)
       this.#uncork()
       this.#backpressure.updateUnreadBytes(writtenBytes)
     }
@@ -427,7 +445,13 @@ export class KafkaConnection {
 
   #write(response: readonly Uint8Array[]): void {
     const isSingleWrite = response.length === 1 && this.#slots.length === 1
-    if (!isSingleWrite && this.#socket.writableCorked === 0) this.#socket.cork()
+    if (isSingleWrite) {
+      const bytes = response[0] as Uint8Array
+      const sentBytes = this.#directWriter.write(bytes)
+      this.#bypassedBytes += sentBytes
+      if (sentBytes === bytes.length) return
+      if (sentBytes > 0) return void this.#socket.write(bytes.subarray(sentBytes))
+    } else if (this.#socket.writableCorked === 0) this.#socket.cork()
     for (const part of response) {
       if (isOwned(part)) this.#socket.write(part, error => this.#freeAfterWrite(part, error))
       else this.#socket.write(part)
@@ -465,10 +489,12 @@ export class KafkaConnection {
   #yieldToEventLoop(): void {
     this.#isYielding = true
     this.#socket.pause()
-    realTimers.setImmediate(() => {
-      this.#isYielding = false
-      this.#processFrames()
-    })
+    realTimers.setImmediate(this.#endYield)
+  }
+
+  readonly #endYield = (): void => {
+    this.#isYielding = false
+    this.#processFrames()
   }
 
   /** The client has sent FIN. As in Kafka, its earlier requests still get responses. */

@@ -28,6 +28,7 @@ import { repeat, systemClock } from '@trimaran/runtime/clock'
 import { eventLoopUtilizationSampler } from '@trimaran/runtime/event-loop'
 import { isLoopback } from '@trimaran/security/origin-checks'
 import { InterNodePort } from './inter-node-port.ts'
+import { ProduceRound } from './produce-round.ts'
 import { RateLimitedLogger } from './rate-limited-logger.ts'
 import type { SaslListeners } from './authentication/sasl-listeners.ts'
 import type { TlsListeners } from './tls/tls-listeners.ts'
@@ -120,6 +121,7 @@ export class KafkaListener {
     this.#listener = {
       ...options,
       rateLimitedLogger: this.#rateLimitedLogger,
+      produceRound: new ProduceRound(),
       shared: {
         requests: new RequestBudget(limits.queuedMaxBytes),
         responses: new ResponseBudget(limits.unreadResponseMaxBytes),

@@ -3,6 +3,7 @@ import type { LogEvent, OpenRegion, ResponsePart } from '@trimaran/common'
 import type { ConnectionLimits } from '@trimaran/config/listener-limits'
 import type { ConnectionContext } from '@trimaran/protocol/connection'
 import type { SharedLimits } from './flow-control/backpressure.ts'
+import type { ProduceRound } from './produce-round.ts'
 import type { RateLimitedLogger } from './rate-limited-logger.ts'
 
 /**
@@ -22,6 +23,7 @@ export interface ListenerContext {
   readonly sendRegions?: SendRegions
   readonly limits: ConnectionLimits
   readonly shared: SharedLimits
+  readonly produceRound: ProduceRound
   readonly logEvent: LogEvent
   readonly rateLimitedLogger: RateLimitedLogger
   /**

@@ -1,8 +1,12 @@
 import { apis, decodeRequestHeader, ProtocolError, requestReader } from '@trimaran/protocol'
 
 /** Returns the API key at the start of the header, or -1 if the frame is too short. */
-export const readApiKey = (frame: Uint8Array): number =>
-  frame.length < 2 ? -1 : ((frame[0] as number) << 8) | (frame[1] as number)
+export const readApiKey = (frame: Uint8Array, at = 0): number =>
+  frame.length < at + 2 ? -1 : ((frame[at] as number) << 8) | (frame[at + 1] as number)
+
+/** True for the frequent requests, whose bytes nothing retains after the response. */
+export const isShortLived = (apiKey: number): boolean =>
+  apiKey === apis.produce.key || apiKey === apis.fetch.key || apiKey === apis.offsetCommit.key
 
 /**
  * As in Kafka, a request starts only after the earlier ones on its connection have completed, so it

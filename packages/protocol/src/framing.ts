@@ -1,4 +1,5 @@
 import { disown, freeBuffer, markOwned } from '@trimaran/common'
+import { int32At } from './big-endian.ts'
 
 const sizeBytes = 4
 /** Maximum response size. A fetch requests at most 50 MiB, and may get one additional batch. */
@@ -9,6 +10,11 @@ export const responseBytesMax = 256 * 1024 * 1024
  * value is the size of one TLS record.
  */
 const preallocateAfterBytes = 16 * 1024
+/**
+ * A complete frame up to this size can be a slice of Node's buffer pool. Its own buffer would cost
+ * a native allocation, and work for the garbage collector.
+ */
+const pooledFrameBytesMax = 2 * 1024
 
 /**
  * The first bytes of a secured inter-node link (see handshake.ts in the transport package). As the
@@ -78,15 +84,28 @@ export class FrameReader {
 
   /**
    * Adds bytes whose memory the caller reuses. They are copied, unless they were read into
-   * `readTarget`.
+   * `readTarget`. `isShortLived` may be set if no view of the frame outlives its request.
    */
-  addBorrowed(bytes: Buffer): void {
+  addBorrowed(bytes: Buffer, isShortLived = false): void {
+    if (isShortLived && this.#isOneSmallFrame(bytes)) {
+      this.#frameBytes = this.#bufferedBytes = bytes.length - sizeBytes
+      this.#frame = Buffer.allocUnsafe(this.#frameBytes)
+      bytes.copy(this.#frame, 0, sizeBytes)
+      return
+    }
     const rest = this.#fillFrame(bytes)
     if (rest === null) return
     // A slice of Node's buffer pool would retain more memory than the caller accounts for.
     const chunk = Buffer.allocUnsafeSlow(rest.length)
     chunk.set(rest)
     this.#chunks.push(markOwned(chunk))
+  }
+
+  #isOneSmallFrame(bytes: Buffer): boolean {
+    const size = bytes.length - sizeBytes
+    if (this.#frameBytes >= 0 || this.#bufferedBytes > 0) return false
+    const isSmall = size > 0 && size <= Math.min(pooledFrameBytesMax, this.#frameBytesMax)
+    return isSmall && int32At(bytes, 0) === size
   }
 
   /** Returns the missing part of a preallocated frame, or null if there is none. */

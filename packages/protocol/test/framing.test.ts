@@ -114,3 +114,19 @@ test('a frame above the size limit is not preallocated', () => {
   expect(reader.readTarget()).toBeNull()
   expect(() => reader.next()).toThrow(FramingError)
 })
+
+test('a short-lived frame is copied whole, also behind or before other input', () => {
+  const reader = new FrameReader(20)
+  const stream = ['one', 'two', 'x\0\0\0\x01y', 'three', 'four'].map(frameOf)
+  const [one, two, nested, ...rest] = stream as [Buffer, Buffer, Buffer, ...Buffer[]]
+  // The end of the third frame looks like a whole frame.
+  for (const bytes of [one, two, nested.subarray(0, 5), nested.subarray(5), Buffer.concat(rest)]) {
+    const borrowed = Buffer.from(bytes)
+    reader.addBorrowed(borrowed, true)
+    borrowed.fill(0)
+  }
+  for (const frame of stream) expect(reader.next()).toEqual(frame.subarray(4))
+  expect(reader.bufferedBytes).toBe(0)
+  reader.addBorrowed(frameOf('x'.repeat(21)), true)
+  expect(() => reader.next()).toThrow(FramingError)
+})

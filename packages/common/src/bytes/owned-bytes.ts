@@ -22,9 +22,8 @@ const ownedBytesMin = 4 * 1024
  * holds anything else, as Node's pools do, it is not marked. Returns `bytes`.
  */
 export function markOwned<T extends Uint8Array>(bytes: T, headerBytes = 0): T {
-  const { buffer } = bytes
-  if (bytes.length >= ownedBytesMin && buffer.byteLength - bytes.length <= headerBytes)
-    ownedBuffers.add(buffer)
+  if (bytes.length >= ownedBytesMin && bytes.buffer.byteLength - bytes.length <= headerBytes)
+    ownedBuffers.add(bytes.buffer)
   return bytes
 }
 
