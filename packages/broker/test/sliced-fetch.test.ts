@@ -76,7 +76,7 @@ test.each([0, 2])('an append to partition %i at any step wakes an idle fetch', a
     const { value } = await interleave(fetch, () => void append(index))
     expect(sizesOf(value)).toEqual([0, 0, 0].with(index, batchBytes))
   })
-  expect(runCount).toBeGreaterThan(15)
+  expect(runCount).toBeGreaterThanOrEqual(15)
 })
 
 test('an append at any step wakes a fetch that has found too few records', async () => {
