@@ -1,5 +1,6 @@
 /** A leader must not count, acknowledge or forget anything too early. */
 import { ClusterError } from '@trimaran/common'
+import { unconfiguredMinIsr } from '@trimaran/metadata/min-isr'
 import { errorCodes, readBatchHeader } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
 import {
@@ -69,14 +70,15 @@ test('a rejected ISR change stays pending while an earlier attempt may still suc
 
 // A delta's configs are applied after its roles, so the replica's own config is still the old one.
 test.for([
-  { name: 'stays', fenced: [2, 3], leader: 1 },
-  { name: 'changes', fenced: [3, 1], leader: 2 },
+  { name: 'stays', fenced: [2, 3], leader: 1, minIsr: 2 },
+  { name: 'changes', fenced: [3, 1], leader: 2, minIsr: 2 },
+  { name: 'gets the default', fenced: [2, 3], leader: 1, minIsr: unconfiguredMinIsr },
 ])('P4: a raised minimum ISR applies to the change in which the leader $name', async each => {
   let minIsr = 1
   const topic = () => replicaConfig({}, minIsr).topic()
   const cluster = new Cluster({ ...replicaConfig(), topic })
   await cluster.start([[1, 2, 3]])
-  minIsr = 2
+  minIsr = each.minIsr
   for (const id of each.fenced) cluster.controller.fence(id)
   await cluster.clock.run(100)
   const batch = batchOf(1)
@@ -85,6 +87,22 @@ test.for([
   const response = watch(produces.append({ acks: -1, timeoutMs: 1_000, partitions }))
   await cluster.clock.run(100)
   expect(response.value).toMatchObject([{ errorCode: errorCodes.NOT_ENOUGH_REPLICAS }])
+})
+
+test('P4: a lowered minimum ISR does not apply to the ISR before the same change', async () => {
+  let minIsr = 3
+  const topic = () => replicaConfig({}, minIsr).topic()
+  const cluster = await startedCluster({ ...replicaConfig(), topic })
+  await cluster.cutOff(3)
+  await cluster.appendWithin(10, 1)
+  cluster.controller.fence(3)
+  await cluster.clock.run(10)
+  // The ISR is below the new minimum too, so the controller keeps broker 3 in the ELR.
+  minIsr = 2
+  cluster.controller.fence(2)
+  await cluster.clock.run(10)
+  expect(cluster.log(2).logEndOffset).toBe(1)
+  expect(cluster.replica(1)?.highWatermark).toBe(0)
 })
 
 test('DeleteRecords times out while an unfenced follower still has the records', async () => {

@@ -1,5 +1,6 @@
 import { type BrokerId, must, type Offset } from '@trimaran/common'
 import { type BrokerImage, includesPartition, type PartitionImage } from '@trimaran/metadata'
+import { effectiveMinIsr } from '@trimaran/metadata/min-isr'
 import type { FetchPurgatory } from '../consumer/fetch-purgatory.ts'
 import type { Services } from '../services.ts'
 import { DeletedPrefixes, type DeletedPrefixesServices } from '../repair/deleted-prefixes.ts'
@@ -224,11 +225,17 @@ export class LeaderSide {
 
   /**
    * Roles change before configs do. If the same metadata raised the minimum ISR, the old value
-   * would let the high watermark pass a member of the ELR.
+   * would let the high watermark pass a member of the ELR. A lowered one would do the same beside
+   * the former ISR, so it waits for `onConfigChange`.
    */
-  #currentMinIsr({ topicName }: Partition): number {
+  #currentMinIsr(partition: Partition): number {
     const { config, table } = this.#context
-    return config.topic(table.image, topicName).minInsyncReplicas
+    const latest = config.topic(table.image, partition.topicName).minInsyncReplicas
+    const applied = partition.config.minInsyncReplicas
+    // Either may be `unconfiguredMinIsr`, so the values cannot be compared directly.
+    const { replicas } = partition.image
+    const isLowered = effectiveMinIsr(latest, { replicas }) < effectiveMinIsr(applied, { replicas })
+    return isLowered ? applied : latest
   }
 
   /** The ISR or the replicas have changed within the leader epoch. */
