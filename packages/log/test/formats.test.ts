@@ -1,6 +1,8 @@
 import { expect, test } from 'vitest'
 import {
+  decodeText,
   formatEpochs,
+  formatOffsets,
   parseCleanShutdown,
   parseEpochs,
   parseOffsets,
@@ -205,4 +207,12 @@ test('file names match Kafka’s, and other names are not parsed as such', () =>
 test('an offset checkpoint without entries is valid after a rollback has rewritten it', () => {
   expect(parseOffsets(bytesOf('0\n1\n__trimaran_checksum 00000000000 0\n'))).toEqual([])
   expect(parseOffsets(bytesOf('0\n1\n__trimaran_checksum 0 0\n'))).toEqual([])
+})
+
+test('the checksum of an offset checkpoint is a partition number that Kafka can parse', () => {
+  for (let offset = 0; offset < 16; offset++) {
+    const bytes = formatOffsets([{ topicName: 'orders', partition: 0, offset }])
+    const [, checksum] = decodeText(bytes).split('\n')[3].split(' ')
+    expect(Number(checksum)).toBeLessThan(2 ** 31)
+  }
 })

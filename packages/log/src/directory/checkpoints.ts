@@ -59,6 +59,8 @@ export const formatOffsetFile = (count: number, entryLines: Uint8Array): Uint8Ar
 const checksumTopic = '__trimaran_checksum'
 /** More digits than a CRC has, so that the value always starts with a zero. */
 const checksumDigits = 11
+/** Kafka parses a partition number as an int32. */
+const checksumMask = 0x7fff_ffff
 const currentChecksum = new RegExp(`^${checksumTopic} 0\\d`)
 
 /**
@@ -68,7 +70,7 @@ const currentChecksum = new RegExp(`^${checksumTopic} 0\\d`)
  * outdated.
  */
 const formatChecksumLine = (entryLines: Uint8Array): string =>
-  `${checksumTopic} ${String(crc32c(entryLines)).padStart(checksumDigits, '0')} 0\n`
+  `${checksumTopic} ${String(crc32c(entryLines) & checksumMask).padStart(checksumDigits, '0')} 0\n`
 
 function hasWrongChecksum(lines: readonly string[]): boolean {
   const last = `${lines.at(-1)}\n`
