@@ -205,8 +205,8 @@ test('file names match Kafka’s, and other names are not parsed as such', () =>
 })
 
 test('an offset checkpoint without entries is valid after a rollback has rewritten it', () => {
-  expect(parseOffsets(bytesOf('0\n1\n__trimaran_checksum 00000000000 0\n'))).toEqual([])
-  expect(parseOffsets(bytesOf('0\n1\n__trimaran_checksum 0 0\n'))).toEqual([])
+  expect(parseOffsets(bytesOf('0\n1\n@trimaran_checksum 00000000000 0\n'))).toEqual([])
+  expect(parseOffsets(bytesOf('0\n1\n@trimaran_checksum 0 0\n'))).toEqual([])
 })
 
 test('the checksum of an offset checkpoint is a partition number that Kafka can parse', () => {
@@ -215,4 +215,9 @@ test('the checksum of an offset checkpoint is a partition number that Kafka can 
     const [, checksum] = decodeText(bytes).split('\n')[3].split(' ')
     expect(Number(checksum)).toBeLessThan(2 ** 31)
   }
+})
+
+test('no topic is mistaken for the checksum of a checkpoint', () => {
+  const [name] = new TextDecoder().decode(formatOffsets([])).split('\n')[2].split(' ')
+  expect(name).not.toMatch(/^[\w.-]+$/)
 })

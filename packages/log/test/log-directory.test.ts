@@ -54,7 +54,7 @@ test('the files of a directory are those of Kafka, and the header journal', asyn
   const offsets = { replication: 3, 'recovery-point': 5, 'log-start': 1 }
   for (const [name, offset] of Object.entries(offsets)) {
     const content = text(bench, `data/${name}-offset-checkpoint`)
-    expect(content).toMatch(RegExp(`^0\n2\norders 0 ${offset}\n__trimaran_checksum 0\\d{10} 0\n$`))
+    expect(content).toMatch(RegExp(`^0\n2\norders 0 ${offset}\n@trimaran_checksum 0\\d{10} 0\n$`))
     const corrupt = content.replace(`orders 0 ${offset}`, `orders 0 ${offset + 1}`)
     expect(parseOffsets(Buffer.from(corrupt))).toBe(null)
   }

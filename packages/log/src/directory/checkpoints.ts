@@ -56,7 +56,8 @@ export const formatOffsetFile = (count: number, entryLines: Uint8Array): Uint8Ar
     encodeText(formatChecksumLine(entryLines)),
   ])
 
-const checksumTopic = '__trimaran_checksum'
+/** No topic can have this name. */
+const checksumTopic = '@trimaran_checksum'
 /** More digits than a CRC has, so that the value always starts with a zero. */
 const checksumDigits = 11
 /** Kafka parses a partition number as an int32. */
