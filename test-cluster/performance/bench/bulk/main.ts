@@ -85,13 +85,13 @@ const tableHead =
   '| item | records | CPU seconds | compared with | its CPU seconds | ratio |\n' +
   '| --- | ---: | ---: | --- | ---: | ---: |'
 
-function tableRow(name: string, { reference = '' }: Item, samples: readonly Sample[]): string {
+function tableRow(name: string, { reference }: Item, samples: readonly Sample[]): string {
   const cell = (format: (sample: Sample) => string): string => samples.map(format).join(' → ')
   const seconds = (timeMs = 0): string => (timeMs / 1000).toFixed(2)
   const comparison = samples.some(({ referenceMs }) => referenceMs === undefined)
     ? ['', '', '']
     : [
-        reference,
+        reference ?? '',
         cell(({ referenceMs }) => seconds(referenceMs)),
         // A time below the clock's resolution is 0.
         cell(({ trimaranMs, referenceMs }) =>
