@@ -1,7 +1,7 @@
-import { concatBytes } from '@trimaran/common'
+import { concatBytes, schedulerOf } from '@trimaran/common'
 import { Reader, apis, errorCodes, responseReader, decodeResponse } from '@trimaran/protocol'
 import { CloseConnection } from '@trimaran/protocol/connection'
-import { afterEach, beforeEach, expect, test } from 'vitest'
+import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { readResponse, requestFrame, type TestClient } from '@trimaran/test-support/broker/client'
 import { TestCluster } from '@trimaran/test-support/broker/test-cluster'
 
@@ -122,4 +122,11 @@ test('responses are prefixed with their size', async () => {
   expect(
     decodeResponse(apis.metadata, 12, responseReader(response.subarray(4))).body.clusterId,
   ).toBe('cluster-of-the-test')
+})
+
+test("a small request needs no task, also with the simulator's usual slices", async () => {
+  cluster.clock.stepsPerSlice = 1000
+  const run = vi.spyOn(schedulerOf(cluster.clock), 'run')
+  await client.call(apis.describeCluster, 0, { includeClusterAuthorizedOperations: false })
+  expect(run).not.toHaveBeenCalled()
 })

@@ -58,6 +58,11 @@ const headerStartBytes = 8
 const loggedClientIdLengthMax = 256
 /** Like the read-only APIs, these stop when their client leaves. */
 const logReadApiKeys: ReadonlySet<number> = new Set([apis.fetch.key, apis.listOffsets.key])
+/**
+ * A simulated clock with slices this short interrupts even the smallest request. With longer ones,
+ * the simulator takes the same path as a real node.
+ */
+const shortSliceStepsMax = 16
 
 interface Entry<S> {
   readonly handler: Handler<S & RequestOrigin>
@@ -213,8 +218,7 @@ export class Dispatcher<S extends AdminServices> {
     const mayStart =
       exchange.earlier === undefined &&
       exchange.job.client.isSliceOver !== true &&
-      // A simulated clock with short slices interrupts even the smallest request.
-      (this.#services.clock.sliceSteps?.() ?? Infinity) === Infinity
+      (this.#services.clock.sliceSteps?.() ?? Infinity) > shortSliceStepsMax
     const step = mayStart ? steps.next() : null
     if (step?.done !== true) return this.#decodeInSteps(exchange, reader, steps)
     checkRequestNames(step.value, reader)
