@@ -11,10 +11,26 @@ export const responseBytesMax = 256 * 1024 * 1024
  */
 const preallocateAfterBytes = 16 * 1024
 /**
- * A complete frame up to this size can be a slice of Node's buffer pool. Its own buffer would cost
- * a native allocation, and work for the garbage collector.
+ * A complete frame up to this size can share a buffer with others. Its own buffer would cost a
+ * native allocation, and work for the garbage collector.
  */
 const pooledFrameBytesMax = 2 * 1024
+/**
+ * A frame that waits for a disk or a quota retains its whole buffer, which no budget accounts for.
+ * Node's own pool is therefore too large: it has 64 KiB in recent versions.
+ */
+const poolBytes = 2 * pooledFrameBytesMax
+let pool: Buffer | null = null
+let poolUsedBytes = 0
+
+function allocateFromPool(size: number): Buffer {
+  if (pool === null || poolUsedBytes + size > poolBytes) {
+    pool = Buffer.allocUnsafeSlow(poolBytes)
+    poolUsedBytes = 0
+  }
+  poolUsedBytes += size
+  return pool.subarray(poolUsedBytes - size, poolUsedBytes)
+}
 
 /**
  * The first bytes of a secured inter-node link (see handshake.ts in the transport package). As the
@@ -89,7 +105,7 @@ export class FrameReader {
   addBorrowed(bytes: Buffer, isShortLived = false): void {
     if (isShortLived && this.#isOneSmallFrame(bytes)) {
       this.#frameBytes = this.#bufferedBytes = bytes.length - sizeBytes
-      this.#frame = Buffer.allocUnsafe(this.#frameBytes)
+      this.#frame = allocateFromPool(this.#frameBytes)
       bytes.copy(this.#frame, 0, sizeBytes)
       return
     }

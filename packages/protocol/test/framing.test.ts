@@ -130,3 +130,14 @@ test('a short-lived frame is copied whole, also behind or before other input', (
   reader.addBorrowed(frameOf('x'.repeat(21)), true)
   expect(() => reader.next()).toThrow(FramingError)
 })
+
+test('a short-lived frame that has to wait retains at most 4 KiB, and is never overwritten', () => {
+  const reader = new FrameReader()
+  const texts = Array.from({ length: 200 }, (_, index) => String(index).padEnd(10 * index, '.'))
+  const frames = texts.map(text => {
+    reader.addBorrowed(frameOf(text), true)
+    return reader.next() as Buffer
+  })
+  expect(frames.map(String)).toEqual(texts)
+  expect(Math.max(...frames.map(frame => frame.buffer.byteLength))).toBeLessThanOrEqual(4096)
+})
