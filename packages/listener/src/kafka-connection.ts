@@ -568,6 +568,7 @@ export class KafkaConnection {
     const pendingProduce = () => this.context.pendingProduce
     this.#backpressure.close(this.context.pendingDispatch?.then(pendingProduce) ?? pendingProduce())
     this.#muter.stop()
+    this.#listener.produceRound.onConnectionReleased(this.#endYield)
     this.#slots.length = 0
     this.context.close()
     this.#listener.shared.responses.partial.resume()

@@ -24,6 +24,11 @@ export class ProduceRound {
     return true
   }
 
+  /** A `handle` retains its connection, including any large frame that it has buffered. */
+  onConnectionReleased(handle: () => void): void {
+    if (this.#lastHandler === handle) this.#lastHandler = null
+  }
+
   readonly #run = (): void => {
     const handlers = this.#waiting
     this.#waiting = []
