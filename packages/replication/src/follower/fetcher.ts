@@ -348,9 +348,8 @@ export class ReplicaFetcher {
         // offset.
         maxBytes: follower.isDiskFull ? 1 : maxBytes,
         isPipelined: followed.isPipelined,
-        currentLeaderEpoch: requested.currentLeaderEpoch,
-        fetchOffset: requested.fetchOffset,
-        lastFetchedEpoch: requested.lastFetchedEpoch,
+        // The fetch of a log comparison also replaces `partitionEpoch` and `maxBytes`.
+        ...requested,
       })
     }
     this.#changed.clear()
