@@ -1,6 +1,8 @@
 import { Prng } from '@trimaran/common'
+import { encodeBatch } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
 import { SimDisk } from '../src/testing/index.ts'
+import { config, startMs } from './compaction-support.ts'
 import { Bench, headersIn } from '@trimaran/test-support/log/fixtures'
 
 class CountingDisk extends SimDisk {
@@ -34,4 +36,30 @@ test('a fetch reads no more of a large log than of a small one', async () => {
   const small = await costOfFetch(40)
   expect(small).toBeGreaterThan(0)
   expect(await costOfFetch(4000)).toBeLessThanOrEqual(small)
+})
+
+test.each([
+  ['small records', { batchCount: 400, recordCount: 200, valueBytes: 30, compression: 'none' }],
+  ['compressed data', { batchCount: 60, recordCount: 1, valueBytes: 50_000, compression: 'lz4' }],
+  ['large records', { batchCount: 100, recordCount: 1, valueBytes: 100_000, compression: 'none' }],
+] as const)('a compaction of %s reads little more than it processes', async (_, shape) => {
+  const random = new Prng(1)
+  const disk = new CountingDisk({ random })
+  const bench = new Bench({ config: { ...config, segmentBytes: 2 ** 30 }, disk })
+  for (let batch = 0; batch < shape.batchCount; batch++) {
+    // The keys are unique, so the pass writes nothing and has processed only what it has read.
+    const records = Array.from({ length: shape.recordCount }, (_record, index) => ({
+      key: Buffer.from(`${batch} ${index}`),
+      value: random.bytes(shape.valueBytes),
+      timestampMs: startMs,
+    }))
+    bench.appendBytes(encodeBatch({ records, compression: shape.compression }), 0)
+  }
+  bench.log.roll()
+  await bench.restart()
+  disk.readBytes = 0
+  const pass = bench.log.startCompaction(bench.log.logEndOffset, startMs)
+  while (pass.step());
+  expect(pass.processedBytes).toBeGreaterThanOrEqual(bench.log.sizeBytes)
+  expect(disk.readBytes / pass.processedBytes).toBeLessThan(1.3)
 })

@@ -12,7 +12,7 @@ import {
   resume,
 } from '../segment/reading.ts'
 import { compactedBatchesMax, relativeOffsetMax } from '../segment/offset-index.ts'
-import type { Segment } from '../segment/segment.ts'
+import type { Segment, SegmentScan } from '../segment/segment.ts'
 import { readAbortedEntry, appendAbortedEntry } from '../segment/transaction-index.ts'
 import {
   type BatchKeys,
@@ -75,6 +75,7 @@ export class Compaction implements CompactionPass {
   #removedMarkerCount = 0
   /** The end offset of the previous step. Each segment is read sequentially from its start. */
   #readEndOffset: Offset = 0
+  #lastStepBytes = 0
 
   constructor(state: LogState, limits: CompactionLimits, { count, dirtyFrom }: CompactionPlan) {
     this.#state = state
@@ -187,13 +188,15 @@ export class Compaction implements CompactionPass {
   *#read(segment: Segment, position: number): ReturnType<typeof readStep> {
     // The index confirms the offsets next to gaps, so reload it if it was evicted.
     yield* this.#state.segments.readIndexes(segment)
-    const step = yield* readStep(
-      segment,
-      position,
-      position === 0 ? segment.baseOffset : this.#readEndOffset,
-    )
+    const step = yield* readStep(segment, {
+      from: position,
+      minOffset: position === 0 ? segment.baseOffset : this.#readEndOffset,
+      // Consecutive steps have similar sizes, and growing reads would end far beyond a step.
+      expectedBytes: Math.ceil(1.125 * Math.min(this.#lastStepBytes, 2 * stepWorkMax)),
+    })
     this.#readEndOffset = (step.batches.at(-1)?.header.lastOffset ?? -1) + 1
-    this.processedBytes += step.endPosition - position
+    this.#lastStepBytes = step.endPosition - position
+    this.processedBytes += this.#lastStepBytes
     return step
   }
 
@@ -478,13 +481,12 @@ function isMostlyDirty(sources: readonly Segment[], dirtyFrom: Offset): boolean 
  */
 function* readStep(
   segment: Segment,
-  position: number,
-  minOffset: Offset,
+  range: SegmentScan,
 ): ReadTask<{ readonly batches: readonly BatchWithHeader[]; readonly endPosition: number }> {
   const batches: BatchWithHeader[] = []
-  let endPosition = position
+  let endPosition = range.from
   let work = 0
-  yield* segment.scan({ from: position, minOffset }, batch => {
+  yield* segment.scan(range, batch => {
     batches.push({ header: batch.header, bytes: batch.bytes() })
     endPosition += batch.header.sizeBytes
     work += workOf(batch.header)

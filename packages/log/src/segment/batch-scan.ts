@@ -57,6 +57,8 @@ export interface ScanRange {
   readonly checksums?: ChecksumChain
   /** Start with a small read even if `verify` is set. */
   readonly mayEndEarly?: boolean
+  /** The first read has at least this size, because the visitor will probably need as much. */
+  readonly expectedBytes?: number | undefined
   /** Tried before each read. The result need only stay valid until the scan reads again. */
   readonly readCached?: (position: number, lengthBytes: number) => Uint8Array | null
   /** Selects the batches for which the visitor calls `bytes`. */
@@ -86,7 +88,9 @@ class ScanBuffer {
   }
 
   *load(position: number, minBytes: number): ReadTask<void> {
-    const lengthBytes = Math.min(Math.max(minBytes, this.nextReadBytes), this.#range.to - position)
+    const { from, to, expectedBytes = 0 } = this.#range
+    const wantedBytes = Math.max(minBytes, this.nextReadBytes, from + expectedBytes - position)
+    const lengthBytes = Math.min(wantedBytes, to - position)
     this.chunk =
       this.#range.readCached?.(position, lengthBytes) ??
       (yield* readBytes(this.#file, position, lengthBytes))

@@ -2,7 +2,7 @@ import { ClusterError, type Offset } from '@trimaran/common'
 import { type BatchHeader, int32At, int64At } from '@trimaran/protocol'
 import type { LogConfig } from '../config.ts'
 import { BatchReader, type ReadLimits, type ReadPosition } from './batch-reader.ts'
-import { corruptionError, scanBatches, type ScannedBatch } from './batch-scan.ts'
+import { corruptionError, scanBatches, type ScannedBatch, type ScanRange } from './batch-scan.ts'
 import type { PooledFile } from './file-pool.ts'
 import type { SegmentBounds } from './header-validator.ts'
 import type { IndexEntries } from './index-entries.ts'
@@ -37,7 +37,7 @@ const noHints: readonly ReadPosition[] = []
 
 export type { ReadLimits }
 
-interface SegmentScan {
+export interface SegmentScan extends Pick<ScanRange, 'expectedBytes'> {
   readonly from: number
   /** The end offset of the batch before `from`, if the scan continues an earlier one. */
   readonly minOffset?: Offset
@@ -370,13 +370,20 @@ export class Segment {
    * @throws ClusterError CORRUPT, after reporting it
    */
   *scan(
-    { from, minOffset = this.baseOffset, readsHeadersOnly = false, usesJournal }: SegmentScan,
+    {
+      from,
+      minOffset = this.baseOffset,
+      readsHeadersOnly,
+      usesJournal,
+      expectedBytes,
+    }: SegmentScan,
     visit: (batch: ScannedBatch) => boolean,
   ): ReadTask<number> {
     const journal = usesJournal ? yield* this.journal.read() : undefined
     const bounds = { ...this.#owner.boundsOf(this), journal }
     const verify = !readsHeadersOnly
-    const range = { from, to: bounds.sizeBytes, minOffset, bounds, verify, mayEndEarly: true }
+    const to = bounds.sizeBytes
+    const range = { from, to, minOffset, bounds, verify, mayEndEarly: true, expectedBytes }
     try {
       const { problem, position } = yield* scanBatches(this.file, range, visit)
       if (problem !== null) throw corruptionError(this.file.path, problem, position)
