@@ -137,7 +137,7 @@ function deriveLeader(
   }
   const rule = electionRule(before, leader, record)
   const state = before.leader === noLeader ? 'offline' : 'online'
-  const acksOne = acksOneOutcome(before, leader, image, rule, reason)
+  const acksOne = acksOneOutcome(changed, leader, image, rule, reason)
   const key = `${rule} ${state} ${acksOne === 'incomplete'}`
   const draft = drafts.getOrCreate('partition.leader', origin, key, () => ({
     from: [],
@@ -175,13 +175,15 @@ const recordsIncompleteReplicas = (image: Image, { replicas }: PartitionImage): 
   !replicas.some(id => isPreviousRelease(image, id) || skipsFollowers(image, id))
 
 function acksOneOutcome(
-  before: PartitionImage,
+  { before, record }: PartitionChange,
   leader: NodeId,
   image: Image,
   rule: LeaderFacts['rule'],
   reason: PartitionReason,
 ): LeaderFacts['acksOne'] {
-  if (before.incompleteReplicas?.includes(leader) === true) return 'incomplete'
+  // The record that withdraws a replica's entry can also elect it.
+  const { incompleteReplicas = before.incompleteReplicas } = record
+  if (incompleteReplicas?.includes(leader) === true) return 'incomplete'
   if (rule !== 'isr' && rule !== 'elr') return undefined
   if (recordsIncompleteReplicas(image, before)) return 'kept'
   // A leader of 0.7.0 names its incomplete followers in a planned change, but not when it fails.

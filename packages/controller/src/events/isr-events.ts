@@ -45,12 +45,12 @@ export function emitIsrChanges(
     const node = [request.brokerId, ...before.isr].find(id => !requested.includes(id))
     if (node === undefined) {
       const added = requested.find(id => !before.isr.includes(id))
-      if (added === undefined) return { reason: 'unknown' }
-      const isAddingReplica = before.addingReplicas.includes(added)
-      const reassignment = isAddingReplica
-        ? collector.recent.last('reassign.started', topic.name)
-        : undefined
-      return { reason: 'caughtUp', cause: reassignment?.id ?? causeOfCatchingUp(collector, added) }
+      const reassignment = collector.recent.last('reassign.started', topic.name)?.id
+      // A reassignment also completes when a target replica in the ISR is no longer incomplete.
+      if (added === undefined)
+        return record.replicas ? { reason: 'caughtUp', cause: reassignment } : { reason: 'unknown' }
+      const cause = before.addingReplicas.includes(added) ? reassignment : undefined
+      return { reason: 'caughtUp', cause: cause ?? causeOfCatchingUp(collector, added) }
     }
     const { reason = 'unknown', lagMs = null, lagRecords = null } = item.shrinkReason ?? {}
     const isUnreachable = item.shrinkReason?.isUnreachable === true

@@ -141,7 +141,9 @@ function decidePartition(
       return errorResult('INELIGIBLE_REPLICA')
     // If the successor's disk is hung, its next heartbeat would move leadership back.
     if (cluster.diskStallOf(successor)?.isHung === true) return errorResult('REPLICA_NOT_AVAILABLE')
-    record = { ...record, leader: successor }
+    // The record still lists an incomplete successor, which tells the journal of the loss.
+    const { incompleteReplicas } = partition
+    record = { ...record, leader: successor, ...(incompleteReplicas && { incompleteReplicas }) }
     if (brokerId === partition.replicas[0])
       cluster.declinedLeaderships.add(item.topicId, item.partition, cluster.wallMs())
   }
