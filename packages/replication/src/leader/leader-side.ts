@@ -1,6 +1,5 @@
 import { type BrokerId, must, type Offset } from '@trimaran/common'
 import { type BrokerImage, includesPartition, type PartitionImage } from '@trimaran/metadata'
-import { effectiveMinIsr } from '@trimaran/metadata/min-isr'
 import type { FetchPurgatory } from '../consumer/fetch-purgatory.ts'
 import type { Services } from '../services.ts'
 import { DeletedPrefixes, type DeletedPrefixesServices } from '../repair/deleted-prefixes.ts'
@@ -225,17 +224,11 @@ export class LeaderSide {
 
   /**
    * Roles change before configs do. If the same metadata raised the minimum ISR, the old value
-   * would let the high watermark pass a member of the ELR. A lowered one would do the same beside
-   * the former ISR, so it waits for `onConfigChange`.
+   * would let the high watermark pass a member of the ELR.
    */
-  #currentMinIsr(partition: Partition): number {
+  #currentMinIsr({ topicName }: Partition): number {
     const { config, table } = this.#context
-    const latest = config.topic(table.image, partition.topicName).minInsyncReplicas
-    const applied = partition.config.minInsyncReplicas
-    // Either may be `unconfiguredMinIsr`, so the values cannot be compared directly.
-    const { replicas } = partition.image
-    const isLowered = effectiveMinIsr(latest, { replicas }) < effectiveMinIsr(applied, { replicas })
-    return isLowered ? applied : latest
+    return config.topic(table.image, topicName).minInsyncReplicas
   }
 
   /** The ISR or the replicas have changed within the leader epoch. */
@@ -245,8 +238,7 @@ export class LeaderSide {
     const before = leader.partitionEpoch
     const sizeBefore = leader.isrState.isr.size
     const nowMs = this.#context.clock.monotonicMs()
-    leader.setMinInsyncReplicas(this.#currentMinIsr(partition), nowMs)
-    leader.onMetadata(image, nowMs)
+    leader.onMetadata(image, nowMs, this.#currentMinIsr(partition))
     if (leader.partitionEpoch !== before) this.isrChanges.withdraw(partition)
     this.isrChanges.onCommitted(partition, leader, sizeBefore)
     this.applyDecisions(partition)

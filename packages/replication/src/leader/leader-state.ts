@@ -280,9 +280,10 @@ export class LeaderState {
 
   /**
    * Applies a partition change within the leader epoch. Metadata older than the controller's last
-   * response is ignored.
+   * response is ignored. `minIsr` comes from the same metadata, and applies together with its ISR.
    */
-  onMetadata(image: PartitionImage, nowMs: number): void {
+  onMetadata(image: PartitionImage, nowMs: number, minIsr = this.#minInsyncReplicas): void {
+    this.#minInsyncReplicas = minIsr
     assert(
       image.leaderEpoch === this.leaderEpoch,
       'cannot apply metadata from another leader epoch',
