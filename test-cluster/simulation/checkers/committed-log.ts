@@ -63,6 +63,8 @@ export class CommittedLog {
   disabledTieredEnd: Offset = 0
   /** DeleteRecords requests that may take effect, which is all except the rejected ones. */
   readonly requestedDeletions = new Set<RequestedDeletion>()
+  /** The offsets below which an operator has deleted the segments of some replica. */
+  readonly erasedPrefixEnds = new Set<Offset>()
   /**
    * Offset ranges (end offset to first offset) that a new leader skips because its files lost them.
    * Each counts as one empty batch, so P7 fails if any of those offsets was committed.

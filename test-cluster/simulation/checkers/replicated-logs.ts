@@ -75,6 +75,7 @@ export class ReplicatedLogs {
     const mirror = this.mirror(nodeId, topicId, partition)
     if (mirror === undefined || offset > mirror.highWatermark) return false
     mirror.erasedBelow = Math.max(mirror.erasedBelow, offset)
+    mirror.log.erasedPrefixEnds.add(offset)
     if (!mirror.log.name.startsWith('__') && offset > mirror.log.tieredEnd)
       mirror.log.requestedDeletions.add({ below: offset })
     return true
@@ -105,6 +106,8 @@ export class ReplicatedLogs {
       const isRefetching =
         replica.log.logStartOffset < mirror.start &&
         (mirror.start <= Math.max(mirror.erasedBelow, mirror.log.disabledTieredEnd) ||
+          // A replica that was rebuilt from a leader with an erased prefix lacks it too.
+          mirror.log.erasedPrefixEnds.has(mirror.start) ||
           isReplacingUnverifiedLog(mirror, node, replica))
       if (mirror.incarnation !== incarnation || isRefetching) this.#restarted(mirror, node, replica)
       this.#update(mirror, node, replica)
