@@ -45,11 +45,11 @@ export function emitIsrChanges(
     const node = [request.brokerId, ...before.isr].find(id => !requested.includes(id))
     if (node === undefined) {
       const added = requested.find(id => !before.isr.includes(id))
-      const reassignment = collector.recent.last('reassign.started', topic.name)?.id
+      const reassignment = collector.recent.last('reassign.started', topic.name)?.id ?? null
       // A reassignment also completes when a target replica in the ISR is no longer incomplete.
       if (added === undefined)
         return record.replicas ? { reason: 'caughtUp', cause: reassignment } : { reason: 'unknown' }
-      const cause = before.addingReplicas.includes(added) ? reassignment : undefined
+      const cause = before.addingReplicas.includes(added) ? reassignment : null
       return { reason: 'caughtUp', cause: cause ?? causeOfCatchingUp(collector, added) }
     }
     const { reason = 'unknown', lagMs = null, lagRecords = null } = item.shrinkReason ?? {}
