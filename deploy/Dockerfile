@@ -1,7 +1,7 @@
 # One Trimaran node, as a drop-in replacement for apache/kafka, bitnami/kafka, confluentinc/cp-kafka
 # or wurstmeister/kafka. It supports their variables, files and volumes (docs/deploy/migration.md).
 # Build from the repository's root: docker build -f deploy/Dockerfile -t trimaran .
-FROM node:24-bookworm-slim AS system
+FROM node:26-bookworm-slim AS system
 
 # Existing compose files call nc, curl, ps, netstat or route in health checks and HOSTNAME_COMMAND.
 # Node package managers and documentation are removed, except for licenses.
@@ -21,7 +21,7 @@ RUN apt-get update \
       do install --directory --owner trimaran --group trimaran --mode 777 "$directory"; done
 
 # Copy the manifests first, so that source changes do not invalidate the dependency layer.
-FROM node:24-bookworm-slim AS manifest
+FROM node:26-bookworm-slim AS manifest
 WORKDIR /opt/trimaran
 COPY package.json pnpm-workspace.yaml pnpm-lock.yaml ./
 RUN npm install --global "pnpm@$(node -p 'require("./package.json").config.pnpm')"

@@ -100,7 +100,7 @@ if (!Object.hasOwn(commands, name)) {
 }
 if (name === 'prepare' && nodeVersion.isSupported && existsSync(join(modules, 'rolldown'))) {
   // A user's installation needs neither the pinned Node nor the test tools.
-  run(process.execPath, ['--experimental-strip-types', '--no-warnings', ...commands.prepare])
+  run(process.execPath, commands.prepare)
 } else {
   install()
   run(pinnedNode, [...commands[name], ...rest])

@@ -120,7 +120,7 @@ export async function bundleCode(directory: string): Promise<readonly OutputChun
     treeshake: { moduleSideEffects },
     transform: {
       // Not every supported Node version has `using`.
-      target: 'node22.15',
+      target: 'node26',
       // LevelDB's loader resolves its binaries relative to its module.
       define: { __dirname: 'import.meta.dirname' },
     },

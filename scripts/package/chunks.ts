@@ -29,7 +29,7 @@ const programs = {
 
 /**
  * Small modules that both a lazy feature and an `import()` can reach. They are loaded at startup,
- * because on Node 22 `require` throws if it reaches a module that `import()` is still loading. Each
+ * because `require` can throw if it reaches a module that `import()` is still loading. Each
  * is listed under a program that already loads its dependencies.
  */
 const sharedWithFeatures = {

@@ -7,7 +7,7 @@ import {
 } from '../src/balance/planner.ts'
 import { toPartitionName } from '@trimaran/client/partition-name'
 import { Prng } from '@trimaran/common'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { progressFormatter } from '../../cli/src/commands/reassignment-progress.ts'
 
@@ -60,8 +60,8 @@ const layouts = fc.array(fc.constantFrom('a', 'b', 'c', null), { minLength: 2 })
     })),
 )
 
-test('a rebalance keeps the number of replicas, uses all the racks that it can, and leaves nothing for a second one', () => {
-  fc.assert(
+test('a rebalance keeps the number of replicas, uses all the racks that it can, and leaves nothing for a second one', async () => {
+  await fc.assert(
     fc.property(layouts, input => {
       const result = after(input, planRebalance(input))
       const racksOf = (ids: readonly number[]) =>
@@ -76,8 +76,8 @@ test('a rebalance keeps the number of replicas, uses all the racks that it can, 
   )
 })
 
-test('a rebalance respects free space, and leaves brokers alone that are not targets', () => {
-  fc.assert(
+test('a rebalance respects free space, and leaves brokers alone that are not targets', async () => {
+  await fc.assert(
     fc.property(layouts, fc.integer({ min: -1, max: 2e9 }), (input, availableBytes) => {
       const targets = input.targets.slice(1).map(each => ({ ...each, availableBytes }))
       const moves = planRebalance({ ...input, targets })
@@ -91,8 +91,8 @@ test('a rebalance respects free space, and leaves brokers alone that are not tar
   )
 })
 
-test('a drain moves every replica of the leaving broker, and no other', () => {
-  fc.assert(
+test('a drain moves every replica of the leaving broker, and no other', async () => {
+  await fc.assert(
     fc.property(layouts, input => {
       const moves = planDrain(input, [0], true)
       expect(moves.length).toBe(loadsOf(input)[0])
@@ -176,8 +176,8 @@ test.each([
   expect(planRebalance(result, varied)).toEqual([])
 })
 
-test('varying followers keeps the replica counts and the racks, and respects free space', () => {
-  fc.assert(
+test('varying followers keeps the replica counts and the racks, and respects free space', async () => {
+  await fc.assert(
     fc.property(layouts, fc.integer({ min: -1, max: 2e10 }), (few, availableBytes) => {
       const partitions = upTo(6).flatMap(copy =>
         few.partitions.map(each => ({ ...each, topic: `${each.topic}-${copy}` })),

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { isCordoned } from '../src/balance/layout.ts'
 import { logDirsAfter, planLogDirBalance, planLogDirDrain } from '../src/balance/log-dir-planner.ts'
@@ -49,8 +49,8 @@ const withFutures = (logDirs, moves) =>
     ],
   }))
 
-test('a second plan adopts the moves in progress and adds none', () => {
-  fc.assert(
+test('a second plan adopts the moves in progress and adds none', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.array(fc.nat(100)), { maxLength: 5 }), sizes => {
       const logDirs = sizes.map((each, at) => dir(`d${at}`, each))
       const moves = planLogDirBalance(node(...logDirs))

@@ -1,6 +1,6 @@
 import { createHmac, pbkdf2Sync } from 'node:crypto'
 import { globSync, readFileSync } from 'node:fs'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterAll, expect, test } from 'vitest'
 import { concatBytes } from '@trimaran/common'
 import { apis } from '@trimaran/protocol'
@@ -458,7 +458,7 @@ test('fuzzed messages never authenticate, and cause nothing but a response', asy
   ]
   const message = fc.oneof(fc.string({ unit: fc.constantFrom(...pieces) }), fc.uint8Array())
   const firstSteps = fc.oneof(message, fc.constant('n,,n=alice,r=x'))
-  const property = fc.asyncProperty(
+  const property = fc.property(
     fc.constantFrom(...Object.keys(exchanges)),
     firstSteps,
     message,

@@ -3,7 +3,7 @@
 // print the version error.
 import module from 'node:module'
 
-const neededMajor = 24
+const neededMajor = 26
 
 if (Number.parseInt(process.versions.node, 10) < neededMajor) {
   process.stderr.write(

@@ -9,11 +9,11 @@ const asNode = (version: string): string =>
 test('an old Node version gets a one-line error that names the required version', () => {
   const { status, stderr } = spawnSync(
     process.execPath,
-    ['--import', asNode('20.20.2'), bin, '--version'],
+    ['--import', asNode('24.21.0'), bin, '--version'],
     { encoding: 'utf8' },
   )
   expect(stderr).toMatch(
-    /^error: trimaran needs Node\.js 24 or newer, and this is 20\.20\.2\. .*\n$/,
+    /^error: trimaran needs Node\.js 26 or newer, and this is 24\.21\.0\. .*\n$/,
   )
   expect(status).toBe(1)
 })

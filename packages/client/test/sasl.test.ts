@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { createCertificateAuthority, issueCertificate } from '@trimaran/security/test-certificates'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterAll, describe, expect, onTestFinished, test, vi } from 'vitest'
 import {
   startMockProxy,
@@ -83,7 +83,7 @@ describe('SCRAM', () => {
     expect(send).toHaveBeenCalledWith(`n,,n=a=3Db=2Cc,r=${own},tokenauth=true`)
   })
 
-  test('any server-first-message is a valid challenge or a SASL failure', () => {
+  test('any server-first-message is a valid challenge or a SASL failure', async () => {
     const piece = fc.oneof(
       fc.string(),
       fc.constantFrom(`r=${nonce}`, `r=${own}`, ',s=QQ==', ',i=4096', '0', ','),
@@ -96,7 +96,7 @@ describe('SCRAM', () => {
         return error instanceof SaslFailure
       }
     })
-    expect(fc.check(property, { seed: 37, numRuns: 2000 }).failed).toBe(false)
+    await expect(fc.assert(property, { seed: 37, numRuns: 2000 })).resolves.toBeUndefined()
   })
 })
 

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { selectAcquired, toAcknowledgementBatches } from '../src/consume/share-session.ts'
 
@@ -8,8 +8,8 @@ const ascending = fc
   .uniqueArray(fc.nat(40))
   .map(offsets => offsets.toSorted((first, second) => first - second))
 
-test('each acquired offset is a record or a gap, and no other offset is either', () => {
-  fc.assert(
+test('each acquired offset is a record or a gap, and no other offset is either', async () => {
+  await fc.assert(
     fc.property(ascending, ascending, (sent, borders) => {
       const ranges = borders
         .slice(1)
@@ -31,9 +31,9 @@ test('each acquired offset is a record or a gap, and no other offset is either',
   )
 })
 
-test('acknowledgements are merged into the fewest ascending batches', () => {
+test('acknowledgements are merged into the fewest ascending batches', async () => {
   const typed = fc.uniqueArray(fc.tuple(fc.nat(20), fc.nat(2)), { selector: ([offset]) => offset })
-  fc.assert(
+  await fc.assert(
     fc.property(typed, pairs => {
       const batches = toAcknowledgementBatches(
         pairs.map(([offset, type]) => ({ firstOffset: offset, lastOffset: offset, type })),

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { RE2JS, RE2JSSyntaxException } from 're2js'
 import { expect, test } from 'vitest'
 import { namesMatching, Pattern, PatternError, patternProblem } from '../src/patterns/pattern.ts'
@@ -103,7 +103,7 @@ const pieces = [
 const texts = ['', 'a', 'A', 'aa', 'aA', 'a-', '-', '0', ']', '{', 'a{01}', '_', ' ', 'i', '\n']
 
 // Kafka has RE2/J, of which re2js is a port.
-test('random text is rejected or matches exactly as in re2js', () => {
+test('random text is rejected or matches exactly as in re2js', async () => {
   const outcomeOf = (matching: () => string[], rejection: typeof Error) => {
     try {
       return matching()
@@ -121,13 +121,13 @@ test('random text is rejected or matches exactly as in re2js', () => {
       outcomeOf(inRe2js, RE2JSSyntaxException),
     )
   })
-  fc.assert(property, {
+  await fc.assert(property, {
     seed: Number(process.env.SEED ?? 39),
     numRuns: Number(process.env.RUNS ?? 1500),
   })
 })
 
-test('the ECMAScript dialect finds the same matches as the native engine', () => {
+test('the ECMAScript dialect finds the same matches as the native engine', async () => {
   const atoms = String.raw`a b ^ $ . \s \cJ \u0061 \ud83d\ude00 [^] [] [\Sa] \p{Letter}`.split(' ')
   const { source } = fc.letrec<{ source: string }>(tie => ({
     source: fc.oneof(
@@ -148,7 +148,7 @@ test('the ECMAScript dialect finds the same matches as the native engine', () =>
     const expected = new RegExp(`^[^]*?(?:${pattern})`, 'u').test(text)
     expect(new Pattern(pattern, 1e6, 'ecmascript').occursIn(text)).toBe(expected)
   })
-  fc.assert(property, { seed: 56, numRuns: 1000 })
+  await fc.assert(property, { seed: 56, numRuns: 1000 })
 })
 
 test('lookaround counts toward the step limit', () => {

@@ -1,6 +1,6 @@
 import { createHash, createHmac, pbkdf2Sync } from 'node:crypto'
 import { ClusterError } from '@trimaran/common'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { parseInitialAcls } from '../src/bootstrap/initial-acls.ts'
 import {
@@ -139,7 +139,7 @@ test('more initial ACLs than fit in one metadata entry prevent startup', () => {
   expect(rejectionOf(() => loadConfig({ environment }))).toContain('more than 5000 items')
 })
 
-test('principals and names with any characters round-trip through a rule', () => {
+test('principals and names with any characters round-trip through a rule', async () => {
   const anyText = fc.string({ unit: fc.constantFrom(...'aü \n\t;:,"*\\'.split('')), minLength: 1 })
   const survives = fc.property(anyText, anyText, (user, name) => {
     const [principal, resource] = [`User:${user}`, `Group:LITERAL:${name}`].map(word =>
@@ -149,10 +149,10 @@ test('principals and names with any characters round-trip through a rule', () =>
       { principal: `User:${user}`, resourceName: name },
     ])
   })
-  fc.assert(survives, seeded)
+  await fc.assert(survives, seeded)
 })
 
-test('any input either parses or throws BAD_CONFIG', () => {
+test('any input either parses or throws BAD_CONFIG', async () => {
   const pieces =
     'SCRAM-SHA-256=[|]|name=a|name=|salt=AA|saltedpassword=|storedkey=|iterations=|,|"|\\|;| |\n|=|:|*|--add-scram |ALLOW User:a |READ |Topic:'
   const texts = fc.array(fc.constantFrom(...pieces.split('|')), { maxLength: 12 })
@@ -162,5 +162,5 @@ test('any input either parses or throws BAD_CONFIG', () => {
     rejectionOf(() => parseInitialAcls(text))
     expect(extractAddScramValues(text).filter(value => !text.includes(value))).toEqual([])
   })
-  fc.assert(isReadOrRejected, { ...seeded, numRuns: 2000 })
+  await fc.assert(isReadOrRejected, { ...seeded, numRuns: 2000 })
 })

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { flag, listOf, long, mapOf, oneOf, optional, shape, text } from '../src/input.ts'
 import { HttpError } from '../src/http-error.ts'
@@ -14,7 +14,7 @@ const fields = shape({
 })
 const name = fc.string({ unit: 'grapheme', minLength: 1 })
 
-test('a query and a body give the same input', () => {
+test('a query and a body give the same input', async () => {
   const inputs = fc.record({
     name,
     offset: fc.integer({ min: -1, max: Number.MAX_SAFE_INTEGER }),
@@ -35,10 +35,10 @@ test('a query and a body give the same input', () => {
     const wanted = { ...input, order: 'up', settings: new Map(Object.entries(input.settings)) }
     expect([fields.read(ofQuery, ''), fields.read(ofBody, '')]).toEqual([wanted, wanted])
   }
-  fc.assert(fc.property(inputs, isSame), { seed: 38, numRuns: 50 })
+  await fc.assert(fc.property(inputs, isSame), { seed: 38, numRuns: 50 })
 })
 
-test('any JSON in a field is accepted, or rejected with a message that names the field', () => {
+test('any JSON in a field is accepted, or rejected with a message that names the field', async () => {
   const keys = fc.constantFrom('name', 'offset', 'isAll', 'order', 'topics', 'settings', 'toString')
   const isReported = (key: string, value: unknown) => {
     try {
@@ -47,7 +47,7 @@ test('any JSON in a field is accepted, or rejected with a message that names the
       return error instanceof HttpError && error.status === 400 && error.message.includes(key)
     }
   }
-  fc.assert(
+  await fc.assert(
     fc.property(
       keys,
       fc.jsonValue({ maxDepth: 2 }),

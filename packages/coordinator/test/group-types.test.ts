@@ -4,7 +4,7 @@
  */
 import { runToCompletion } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { encodeGroupRecord, encodeGroupRecords } from '../src/group/records.ts'
 import { ShareGroups } from '../src/index.ts'
@@ -320,28 +320,23 @@ test('a compacted log loads as the whole one does, across every change of type (
   const { records, ends } = await history()
   const keys = records.map(keyOf)
   const place = fc.constantFrom(...ends)
-  const property = fc.asyncProperty(
-    place,
-    place,
-    fc.nat(records.length),
-    async (one, other, ripe) => {
-      // The cleaner has reached `cleaned`, and has dropped the tombstones before `ripe`.
-      const [cleaned, end] = [Math.min(one, other), Math.max(one, other)]
-      const isGone = (record, at) =>
-        at < cleaned &&
-        (keys.lastIndexOf(keys[at], cleaned - 1) > at || (record.value === null && at < ripe))
-      const whole = records.slice(0, end)
-      expect(await appearanceOf(whole.filter((record, at) => !isGone(record, at)))).toEqual(
-        await appearanceOf(whole),
-      )
-    },
-  )
+  const property = fc.property(place, place, fc.nat(records.length), async (one, other, ripe) => {
+    // The cleaner has reached `cleaned`, and has dropped the tombstones before `ripe`.
+    const [cleaned, end] = [Math.min(one, other), Math.max(one, other)]
+    const isGone = (record, at) =>
+      at < cleaned &&
+      (keys.lastIndexOf(keys[at], cleaned - 1) > at || (record.value === null && at < ripe))
+    const whole = records.slice(0, end)
+    expect(await appearanceOf(whole.filter((record, at) => !isGone(record, at)))).toEqual(
+      await appearanceOf(whole),
+    )
+  })
   await fc.assert(property, { seed: 39, numRuns: 30 })
 })
 
 test('any subset of the records loads as one type, which empties and can be deleted whole', async () => {
   const { records } = await history()
-  const property = fc.asyncProperty(fc.subarray(records), async subset => {
+  const property = fc.property(fc.subarray(records), async subset => {
     const world = await loaded(subset)
     await world.clock.run(46_000)
     const types = standing(world.log.records()).flatMap(

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { dataLossEventFilter } from '../src/findings/unchecked.ts'
 import { mergeEvents } from '../../journal/src/merging.ts'
@@ -157,7 +157,7 @@ describe('the event history', () => {
       expect(describeEvent(emit(2, 0, kind, {})).sentence).toBe(`Node 2 reported ${kind}`)
   })
 
-  test('causes precede their effects for any order, clock skew and cause links', () => {
+  test('causes precede their effects for any order, clock skew and cause links', async () => {
     const kinds = fc.constantFrom(
       ['peer.gone', { isRefused: true }],
       ['peer.back', { awayMs: 5 }],
@@ -178,7 +178,7 @@ describe('the event history', () => {
       fc.tuple(fc.constantFrom('m', 1, 2, 3), fc.nat(20_000), kinds, node, fc.nat(40)),
       { maxLength: 25 },
     )
-    fc.assert(
+    await fc.assert(
       fc.property(rows, drawn => {
         const emit = journal()
         const events = drawn

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import {
   fileNameOf,
@@ -37,8 +37,8 @@ test('parses the stable format, including unknown kinds and facts', () => {
   expect(parseLines(line).map(serializeEvent)).toEqual([line])
 })
 
-test('no text in an event can break its line or forge another', () => {
-  fc.assert(
+test('no text in an event can break its line or forge another', async () => {
+  await fc.assert(
     fc.property(events, all => {
       expect(parseLines(Buffer.from(all.map(serializeEvent).join('')).toString())).toEqual(all)
     }),
@@ -46,8 +46,8 @@ test('no text in an event can break its line or forge another', () => {
   )
 })
 
-test('a hole in a file costs only the lines that it touches', () => {
-  fc.assert(
+test('a hole in a file costs only the lines that it touches', async () => {
+  await fc.assert(
     fc.property(events, fc.nat(), fc.nat(300), (all, at, length) => {
       const lines = all.map(serializeEvent)
       const whole = lines.join('')

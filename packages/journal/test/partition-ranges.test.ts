@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { isAboutPartition, countInRanges, toPartitionRanges } from '../src/partition-ranges.ts'
 
@@ -10,7 +10,7 @@ test('adjacent partitions merge into one range, in any order and with duplicates
   ])
 })
 
-test('ranges hold exactly the partitions that they were made of', () => {
+test('ranges hold exactly the partitions that they were made of', async () => {
   const numbers = fc.integer({ min: 0, max: 30 })
   const property = fc.property(fc.array(numbers), numbers, (partitions, requested) => {
     const about = { topics: [{ name: 'orders', partitions: toPartitionRanges(partitions) }] }
@@ -18,5 +18,5 @@ test('ranges hold exactly the partitions that they were made of', () => {
     expect(isAboutPartition(about, 'orders', requested)).toBe(partitions.includes(requested))
     expect(isAboutPartition(about, 'clicks', requested)).toBe(false)
   })
-  fc.assert(property, { seed: 1 })
+  await fc.assert(property, { seed: 1 })
 })

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import {
   flag,
@@ -58,9 +58,9 @@ describe('options of scripts', () => {
     expect(() => parse(line)).toThrow(words)
   })
 
-  test('round-trip with any values', () => {
+  test('round-trip with any values', async () => {
     const value = fc.string().filter(text => !/^--?[A-Za-z]/.test(text))
-    fc.assert(
+    await fc.assert(
       fc.property(value, fc.array(value), fc.boolean(), (topic, configs, isAttached) => {
         const args = [
           ...(isAttached ? [`--topic=${topic}`] : ['--topic', topic]),

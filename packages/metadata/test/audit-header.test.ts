@@ -1,13 +1,13 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { api, codecsOf, Reader } from '@trimaran/protocol'
 import { decodeRecords, encodeRecords } from '../src/records/record-codec.ts'
 
 const stamp = { time: 1_700_000_000_000, node: 1, epoch: 7, motives: [{ reason: 'fenced' }] }
 
-test('a stamp comes back from its record, whatever text a client has put into it', () => {
+test('a stamp comes back from its record, whatever text a client has put into it', async () => {
   const text = fc.string({ unit: 'binary' })
-  fc.assert(
+  await fc.assert(
     fc.property(text, clientId => {
       const requester = { principal: 'User:a', clientId, host: '::1', isImplicit: false }
       const records = [{ kind: 'noOp', stamp: { ...stamp, asker: requester } }]
@@ -27,9 +27,9 @@ test('the schema of earlier releases, whose NoOp has no field, reads a stamped o
   expect(reader.remaining).toBe(0)
 })
 
-test('bytes that are no stamp leave a NoOp record without one, and stop no node', () => {
+test('bytes that are no stamp leave a NoOp record without one, and stop no node', async () => {
   const json = fc.json().map(text => new TextEncoder().encode(text).slice(0, 100))
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(fc.uint8Array({ maxLength: 100 }), json), bytes => {
       const field = [1, 0, bytes.length + 1, bytes.length + 1, ...bytes]
       expect(decodeRecords(Uint8Array.of(0, 1, 20, 0, ...field))).toEqual([{ kind: 'noOp' }])

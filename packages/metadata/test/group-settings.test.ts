@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { parseOffsetReset } from '../src/configs/offset-reset.ts'
 import {
@@ -135,7 +135,7 @@ test.for([
   'by_duration:1h',
 ])('"%s" is not a valid offset reset strategy', text => expect(parseOffsetReset(text)).toBeNull())
 
-test('a duration is the sum of its parts', () => {
+test('a duration is the sum of its parts', async () => {
   const part = fc.nat(100_000)
   const property = fc.property(part, part, part, part, (days, hours, minutes, ms) => {
     expect(parseOffsetReset(`by_duration:P${days}DT${hours}H${minutes}M${ms / 1000}S`)).toEqual({
@@ -143,7 +143,7 @@ test('a duration is the sum of its parts', () => {
       durationMs: ((days * 24 + hours) * 60 + minutes) * 60_000 + ms,
     })
   })
-  fc.assert(property, { seed: 39 })
+  await fc.assert(property, { seed: 39 })
 })
 
 test('group configs and feature levels need format 2, and survive a snapshot', () => {

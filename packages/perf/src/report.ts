@@ -28,8 +28,8 @@ export interface LoadReport extends Throughput {
   /** True if the test was stopped through its abort signal. */
   readonly aborted: boolean
   /**
-   * The CPU time of the worker threads over the entire run. Before Node 22.19, their event loop
-   * active time.
+   * The CPU time of the worker threads over the entire run. On a runtime that cannot measure it,
+   * their event loop active time.
    */
   readonly cpuMs: number
 }

@@ -42,9 +42,7 @@ function createWork(
   }
 }
 
-/**
- * The CPU time of this thread. Before Node 22.19, only the event loop's active time is available.
- */
+/** The CPU time of this thread. Bun and Deno may offer only the event loop's active time. */
 const cpuMs = (): number => {
   if (typeof process.threadCpuUsage !== 'function') return performance.eventLoopUtilization().active
   const { user, system } = process.threadCpuUsage()

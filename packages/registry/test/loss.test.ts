@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test, vi } from 'vitest'
 import { checkpointOf, countMissingIds } from '../src/core/loss.ts'
 import { deletedIdRecord, versionKey, versionRecord } from '../src/core/records.ts'
@@ -7,7 +7,7 @@ import { RegistryState } from '../src/core/state.ts'
 const put = (version: number, id: number) =>
   versionRecord({ subject: 'a', version, id, schemaType: 'AVRO', references: [], schema: `${id}` })
 
-test('the ID counts agree with the versions and deleted IDs after any records', () => {
+test('the ID counts agree with the versions and deleted IDs after any records', async () => {
   const small = fc.integer({ min: 1, max: 12 })
   const record = fc.oneof(
     fc.tuple(small, small).map(([version, id]) => put(version, id)),
@@ -15,7 +15,7 @@ test('the ID counts agree with the versions and deleted IDs after any records', 
     small.map(id => deletedIdRecord({ id, guid: 'guid' })),
     small.map(id => ({ ...deletedIdRecord({ id, guid: '' }), value: null })),
   )
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(record, { minLength: 10, maxLength: 40 }), small, (records, limit) => {
       const state = new RegistryState()
       for (const [offset, each] of records.entries()) state.replay(each, offset)

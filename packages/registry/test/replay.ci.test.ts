@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { routes } from '../src/api/routes.ts'
 import {
@@ -124,7 +124,7 @@ test('compacting any prefix of the log does not change the state', async () => {
     state.modes,
   ]
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(step, { minLength: 30, maxLength: 60 }),
       fc.nat(60),
       async (steps, end) => {
@@ -171,7 +171,7 @@ test('arbitrary records and request bodies cause no internal error', async () =>
     )
   const lines = Object.keys(routes).map(signature => signature.replaceAll(/:\w+\??/g, '1'))
   await fc.assert(
-    fc.asyncProperty(fc.array(fc.tuple(key, fc.option(value))), value, async (records, body) => {
+    fc.property(fc.array(fc.tuple(key, fc.option(value))), value, async (records, body) => {
       const { call } = memoryRegistry(records.map(each => record(...each)))
       for (const line of lines.filter(each => !each.endsWith('/schema')))
         await expect(call(line, body)).resolves.toBeDefined()

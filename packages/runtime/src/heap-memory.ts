@@ -128,7 +128,7 @@ export function releaseMemoryWhenIdle(random: Random): void {
     const isIdle = (spent.user + spent.system) / 1_000 <= periodMs * idleCpuShare
     allowYoungGenerationGrowth(hasLargeMemoryLimit && !isIdle)
     idleChecks = isIdle ? idleChecks + 1 : 0
-    if (!isIdle && ++busyChecks === busyChecksMin) setMemoryReducer(false)
+    if (!isIdle) busyChecks++
     // Startup alone can make the first check a busy one.
     const isWarmingUp = !isIdle && busyChecks > 1 && busyChecks <= busyChecksMin
     if (isWarmingUp && hasLargeMemoryLimit) raiseMallocTrimThreshold()
@@ -138,7 +138,6 @@ export function releaseMemoryWhenIdle(random: Random): void {
     if (busyChecks >= busyChecksMin) {
       if (idleChecks < idleChecksWhenWarmMin) return
       busyChecks = 0
-      setMemoryReducer(true)
     }
     // One idle check is enough for the first collection, which frees the garbage from startup.
     if (idleChecks < (heapBytesAfterGc === 0 ? 1 : idleChecksMin)) return
@@ -160,15 +159,6 @@ export function releaseMemoryWhenIdle(random: Random): void {
  */
 function raiseMallocTrimThreshold(): void {
   freeBuffer(markOwned(Buffer.allocUnsafeSlow(16 * 1024 * 1024)))
-}
-
-/**
- * Enables or disables V8's shrinking of a heap that has been idle for eight seconds, which also
- * deoptimizes code. Only the V8 of Node 24 has this flag.
- */
-function setMemoryReducer(isAllowed: boolean): void {
-  if (!process.versions.node.startsWith('24.')) return
-  setFlagsFromString(`--${isAllowed ? '' : 'no-'}memory-reducer-favors-memory`)
 }
 
 /** Runs a full GC. With `last-resort`, empty pages are also returned to the operating system. */

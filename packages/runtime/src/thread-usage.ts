@@ -30,16 +30,14 @@ const pageFaultsAgeMaxMs = 20
 
 const schedstatPath = '/proc/thread-self/schedstat'
 
-/** Bun, Deno and Node.js before 22.19 use the CPU time of the whole process. */
-const hasThreadCpuUsage = (): boolean =>
-  typeof process.threadCpuUsage === 'function' &&
-  !('bun' in process.versions || 'deno' in process.versions)
+/** Bun and Deno use the CPU time of the whole process. */
+const hasThreadCpuUsage = (): boolean => !('bun' in process.versions || 'deno' in process.versions)
 
 export function openThreadProbe(onCollection: GcObserver): ThreadProbe {
   const report = (entries: readonly PerformanceEntry[]): void => {
     for (const { startTime, duration } of entries) onCollection(startTime, duration)
   }
-  const { supportedEntryTypes } = PerformanceObserver as { supportedEntryTypes?: string[] }
+  const { supportedEntryTypes } = PerformanceObserver as { supportedEntryTypes?: readonly string[] }
   const observer = supportedEntryTypes?.includes('gc')
     ? new PerformanceObserver(list => report(list.getEntries()))
     : null

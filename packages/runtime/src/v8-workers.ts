@@ -9,7 +9,7 @@ const niceIncrement = 6
  * share of a container or service among its runnable threads. On a busy host, concurrent marking
  * would leave the event loop a fifth of that share for seconds, and the node would miss heartbeats.
  *
- * Only Linux has per-thread priorities, and Node.js 22 does not name these threads.
+ * Only Linux has per-thread priorities.
  */
 export function lowerV8WorkerPriority(): void {
   if (process.platform !== 'linux') return

@@ -12,7 +12,7 @@ const program = `
 
   function capacityMiB() {
     const space = getHeapSpaceStatistics().find(each => each.space_name === 'new_space')
-    // space_size counts only committed pages, and Node 26 commits them on demand.
+    // space_size counts only committed pages, and V8 commits them on demand.
     return Math.round((space.space_used_size + space.space_available_size) / 2 ** 20)
   }
 

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { SchemaError } from '../src/format.ts'
 import { parseJson, printJson } from '../src/json-text.ts'
@@ -36,7 +36,7 @@ test('limits nesting', () => {
   expect(() => parseJson('[[]]', { depthMax: 1 })).toThrow(SchemaError)
 })
 
-test('prints random values as JSON.stringify does', () => {
+test('prints random values as JSON.stringify does', async () => {
   const property = fc.property(
     fc.jsonValue({ stringUnit: fc.constantFrom(...'a1"\\\n\0é😀\ud800'), maxDepth: 3 }),
     fc.nat(4),
@@ -46,7 +46,7 @@ test('prints random values as JSON.stringify does', () => {
       )
     },
   )
-  fc.assert(property, { seed: 56, numRuns: 200 })
+  await fc.assert(property, { seed: 56, numRuns: 200 })
 })
 
 function parseOrReject(parse: () => unknown, errorClass: new () => Error): unknown {
@@ -58,7 +58,7 @@ function parseOrReject(parse: () => unknown, errorClass: new () => Error): unkno
   }
 }
 
-test('agrees with JSON.parse on corrupted text', () => {
+test('agrees with JSON.parse on corrupted text', async () => {
   const insertion = fc.constantFrom('', ...'{}[]",:\\0-+.eu \n')
   const property = fc.property(
     fc.json(),
@@ -73,5 +73,5 @@ test('agrees with JSON.parse on corrupted text', () => {
       expect(actual).toEqual(expected === SyntaxError ? SchemaError : expected)
     },
   )
-  fc.assert(property, { seed: 56, numRuns: 500 })
+  await fc.assert(property, { seed: 56, numRuns: 500 })
 })

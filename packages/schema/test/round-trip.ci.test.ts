@@ -1,6 +1,6 @@
 /** `consume` followed by `produce` preserves records. Their bytes are generated independently. */
 import { BinaryWriter } from '@bufbuild/protobuf/wire'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { parseSchema } from '../src/parse.ts'
 
@@ -73,11 +73,11 @@ function avroUnions(depth: number) {
     ])
 }
 
-test('Avro values keep their union branches', () => {
+test('Avro values keep their union branches', async () => {
   const cases = avroUnions(2).chain(([type, values]) =>
     fc.tuple(fc.constant(type), fc.array(values)),
   )
-  fc.assert(
+  await fc.assert(
     fc.property(cases, ([type, records]) => {
       let count = 0
       const schema = parse(
@@ -128,10 +128,10 @@ function protobufMessages(depth: number) {
   return joined(id, ...optional.map(each => fc.oneof(fc.constant(Buffer.of()), each)))
 }
 
-test('Protobuf values keep their message type, oneof branch and Any content', () => {
+test('Protobuf values keep their message type, oneof branch and Any content', async () => {
   const schema = parse('PROTOBUF', events)
   const indexes = fc.constantFrom(Buffer.of(0), Buffer.of(4, 0, 0), Buffer.of(4, 0, 2))
-  fc.assert(
+  await fc.assert(
     fc.property(joined(indexes, protobufMessages(3)), bytes => {
       expect(copy(schema, bytes)).toEqual(bytes)
     }),
@@ -139,13 +139,13 @@ test('Protobuf values keep their message type, oneof branch and Any content', ()
   )
 })
 
-test('JSON values keep their numbers and key order', () => {
+test('JSON values keep their numbers and key order', async () => {
   const schema = parse('JSON', '{"type":"object"}')
   const numbers = fc.oneof(
     fc.bigInt(),
     fc.constantFrom('-0', '2.0', '1e400', '0.10000000000000000001'),
   )
-  fc.assert(
+  await fc.assert(
     fc.property(fc.json(), numbers, (json, number) => {
       const bytes = Buffer.from(`{"2":${json},"1":${number}}`)
       expect(copy(schema, bytes)).toEqual(bytes)

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { decoderInput, parseFrame, writeFrame } from '../src/wire-format.ts'
 
@@ -23,7 +23,7 @@ test.each([
   expect(parse(value, header)).toEqual(expected)
 })
 
-test('a written frame has the same ID and payload when parsed', () => {
+test('a written frame has the same ID and payload when parsed', async () => {
   const property = fc.property(fc.integer({ min: 1 }), fc.uint8Array(), (id, payload) => {
     const key = new Uint8Array(writeFrame(id, payload))
     expect(parseFrame({ key, value: null, headers: [] }, 'key')).toEqual({
@@ -32,5 +32,5 @@ test('a written frame has the same ID and payload when parsed', () => {
       payload: Buffer.from(payload),
     })
   })
-  fc.assert(property, { seed: 56 })
+  await fc.assert(property, { seed: 56 })
 })

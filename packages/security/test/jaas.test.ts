@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { formatJaasConfig, parseJaasConfig, parseJaasFile } from '../src/jaas.ts'
 
@@ -70,15 +70,15 @@ const awkward = fc.oneof(
   fc.string({ unit: 'binary' }),
 )
 
-test('any names and passwords round-trip', () => {
+test('any names and passwords round-trip', async () => {
   const property = fc.property(fc.array(fc.tuple(awkward, awkward)), pairs => {
     const module = { className: 'a.B', options: new Map(pairs) }
     expect(parseJaasConfig('key', formatJaasConfig(module))).toEqual(module)
   })
-  fc.assert(property, { seed: 37, numRuns: 300 })
+  await fc.assert(property, { seed: 37, numRuns: 300 })
 })
 
-test('any input either parses or throws BAD_CONFIG', () => {
+test('any input either parses or throws BAD_CONFIG', async () => {
   const property = fc.property(
     fc.constantFrom('', 'a.B required ', 'A { a.B required a='),
     awkward,
@@ -92,5 +92,5 @@ test('any input either parses or throws BAD_CONFIG', () => {
       }
     },
   )
-  expect(() => fc.assert(property, { seed: 37, numRuns: 2000 })).not.toThrow()
+  await expect(fc.assert(property, { seed: 37, numRuns: 2000 })).resolves.toBeUndefined()
 })

@@ -1,6 +1,6 @@
 import { createHmac, createPrivateKey, pbkdf2Sync, X509Certificate } from 'node:crypto'
 import { createSecureContext } from 'node:tls'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import forge from 'node-forge'
 import { expect, test } from 'vitest'
 import { openPkcs12 } from '../src/pkcs12.ts'
@@ -91,7 +91,7 @@ test('an excessive iteration count is rejected in a store without a MAC', () => 
   }
 })
 
-test('a key that OpenSSL encrypted is read with any password, cipher and trailing bytes', () => {
+test('a key that OpenSSL encrypted is read with any password, cipher and trailing bytes', async () => {
   const property = fc.property(
     fc.string({ unit: 'grapheme', minLength: 1 }),
     fc.constantFrom('aes-128-cbc', 'aes-192-cbc', 'aes-256-cbc', 'des-ede3-cbc'),
@@ -103,10 +103,10 @@ test('a key that OpenSSL encrypted is read with any password, cipher and trailin
       expect(open(bytes, { keyPassword: `${passphrase}x` })).toEqual({ problem: 'key password' })
     },
   )
-  fc.assert(property, { seed: 52, numRuns: 25 })
+  await fc.assert(property, { seed: 52, numRuns: 25 })
 })
 
-test('a corrupt or truncated store is rejected, or yields the original entries', () => {
+test('a corrupt or truncated store is rejected, or yields the original entries', async () => {
   const store = storeOf()
   const entriesOf = bytes => {
     try {
@@ -125,5 +125,5 @@ test('a corrupt or truncated store is rejected, or yields the original entries',
     expect(entriesOf(store.subarray(0, offset))).toBeNull()
   })
   expect(entriesOf(store)).toEqual(expected)
-  fc.assert(property, { seed: 52, numRuns: 300 })
+  await fc.assert(property, { seed: 52, numRuns: 300 })
 })

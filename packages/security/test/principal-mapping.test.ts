@@ -1,5 +1,5 @@
 import { X509Certificate } from 'node:crypto'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { readSubjectName } from '../src/distinguished-name.ts'
 import { parseMappingRules, principalOfCertificate } from '../src/principal-mapping.ts'
@@ -43,7 +43,7 @@ test.each([
   expect(readSubjectName(derOf(subject))).toBe(name)
 })
 
-test('a formatted name can be parsed back, so distinct subjects have distinct names', () => {
+test('a formatted name can be parsed back, so distinct subjects have distinct names', async () => {
   const value = fc.string({ unit: fc.constantFrom(...'aü😀 ,=+\\#"0\r\0'), minLength: 1 })
   const subjects = fc.array(fc.tuple(fc.constantFrom('CN', 'O'), value), {
     minLength: 1,
@@ -59,10 +59,10 @@ test('a formatted name can be parsed back, so distinct subjects have distinct na
   const property = fc.property(subjects, subject => {
     expect(read(readSubjectName(derOf(subject)))).toEqual(subject)
   })
-  fc.assert(property, { seed: 37, numRuns: 100 })
+  await fc.assert(property, { seed: 37, numRuns: 100 })
 })
 
-test('a corrupt certificate yields a name or a RangeError', () => {
+test('a corrupt certificate yields a name or a RangeError', async () => {
   const changes = fc.array(fc.tuple(fc.nat(200), fc.nat(255)), { minLength: 1, maxLength: 4 })
   const property = fc.property(changes, fc.nat(4 * duke.length), (bytes, length) => {
     const corrupted = Buffer.from(duke)
@@ -73,7 +73,7 @@ test('a corrupt certificate yields a name or a RangeError', () => {
       return error instanceof RangeError
     }
   })
-  expect(fc.check(property, { seed: 37, numRuns: 2000 }).counterexample).toBeNull()
+  await expect(fc.assert(property, { seed: 37, numRuns: 2000 })).resolves.toBeUndefined()
 })
 
 test.each([
@@ -107,7 +107,7 @@ test.each([
   expect(() => rulesOf(rules)).toThrow(/^ssl\.principal\.mapping\.rules: /)
 })
 
-test('any text is a list of rules that can be applied, or BAD_CONFIG', () => {
+test('any text is a list of rules that can be applied, or BAD_CONFIG', async () => {
   const part = fc.string({ unit: fc.constantFrom(...'CN=.*+?()[]{}^$\\/,|1<>:s'), maxLength: 8 })
   const property = fc.property(part, part, (pattern, replacement) => {
     try {
@@ -118,5 +118,5 @@ test('any text is a list of rules that can be applied, or BAD_CONFIG', () => {
       return error.code === 'BAD_CONFIG'
     }
   })
-  expect(fc.check(property, { seed: 37, numRuns: 2000 }).counterexample).toBeNull()
+  await expect(fc.assert(property, { seed: 37, numRuns: 2000 })).resolves.toBeUndefined()
 })

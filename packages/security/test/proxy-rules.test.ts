@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { findProxy } from '../src/http-client/proxy-rules.ts'
 
@@ -71,7 +71,7 @@ test.each([
   expect(proxyOf({ KAFKA_OPTS }, host)).toBe(isDirect ? undefined : 'http://localhost:443/')
 })
 
-test('any settings yield no proxy, an invalid setting, or an HTTP URL', () => {
+test('any settings yield no proxy, an invalid setting, or an HTTP URL', async () => {
   const parts = [
     'http://',
     'socks5://',
@@ -92,7 +92,7 @@ test('any settings yield no proxy, an invalid setting, or an HTTP URL', () => {
   ]
   const text = fc.array(fc.constantFrom(...parts), { maxLength: 8 }).map(each => each.join(''))
   const hosts = fc.constantFrom('a', '10.0.0.1', '::1')
-  fc.assert(
+  await fc.assert(
     fc.property(text, text, text, hosts, (address, port, list, host) => {
       const KAFKA_OPTS = `-Dhttps.proxyHost=${address} -Dhttps.proxyPort=${port} -Dhttp.nonProxyHosts=${list}`
       for (const env of [{ HTTPS_PROXY: address, NO_PROXY: list }, { KAFKA_OPTS }]) {

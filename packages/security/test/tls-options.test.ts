@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { getCiphers } from 'node:tls'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterAll, expect, test } from 'vitest'
 import { parsePemBlocks } from '../src/pem.ts'
 import { createSettingsLookup } from '../src/settings.ts'
@@ -122,12 +122,12 @@ test("a key in OpenSSL's old encrypted form opens, too", async () => {
   expect(options.key).toBe(own.key)
 })
 
-test('PEM text truncated within a block is never accepted', () => {
+test('PEM text truncated within a block is never accepted', async () => {
   const property = fc.property(
     fc.integer({ min: 11, max: own.certificate.length - 2 }),
     length => parsePemBlocks(own.key + own.certificate.slice(0, length)) === null,
   )
-  expect(fc.check(property, { seed: 37 }).counterexample).toBeNull()
+  await expect(fc.assert(property, { seed: 37 })).resolves.toBeUndefined()
 })
 
 test('a PEM file may have a byte order mark, CRLF, and any text between its blocks', async () => {

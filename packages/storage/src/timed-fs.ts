@@ -78,7 +78,7 @@ class FsThread {
       // The main thread keeps using the descriptors after the worker has exited.
       trackUnmanagedFds: false,
     })
-    this.#worker.on('error', error => process.emitWarning(error))
+    this.#worker.on('error', (error: Error) => process.emitWarning(error))
     this.#worker.unref()
   }
 

@@ -18,7 +18,7 @@ test('on Windows a directory is not opened for a sync', async () => {
 })
 
 test.for([
-  ['linux', 'node:24-slim'],
+  ['linux', 'node:26-slim'],
   ['win32', 'x64 build of Node.js'],
 ])('on %s-arm64, a missing LevelDB binary gets a suggested fix', async ([platform, advice]) => {
   onTestFinished(() => void vi.restoreAllMocks())

@@ -1,5 +1,5 @@
 import { parseWmiRows } from '@trimaran/runtime/platform/process-list'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { checkCommandApplication } from '../src/checker/process/command-rules.ts'
 import { buildInvocation, inheritedEnvironment } from '../src/checker/process/invocation.ts'
@@ -46,7 +46,7 @@ function describeChunks(chunks: readonly string[]): string {
   return output.describe()
 }
 
-test('output is bounded, has no control characters, and does not depend on its chunks', () => {
+test('output is bounded, has no control characters, and does not depend on its chunks', async () => {
   const special = [
     '\n',
     '\r',
@@ -65,7 +65,7 @@ test('output is bounded, has no control characters, and does not depend on its c
     expect(text).not.toMatch(/(?![\n\t])\p{Cc}/u)
     expect(text.length).toBeLessThan(25_000)
   })
-  fc.assert(property, { seed: 1 })
+  await fc.assert(property, { seed: 1 })
   expect(describeChunks(['\x1b[31mred\x1b[0m\r\n\x1b[2J'])).toBe('Output:\n  | red\n  | \\x1b[2J')
 })
 
@@ -77,7 +77,7 @@ test('a verbose restart does not displace the reason for the exit', () => {
   expect(output.describe()).toMatch(/CommitFailedException\n.*restarting]\n.*omitted: 170]/)
 })
 
-test('a WMI date is read in any time zone', () => {
+test('a WMI date is read in any time zone', async () => {
   const offsets = fc.integer({ min: -720, max: 840 })
   const property = fc.property(fc.nat({ max: 4e12 }), offsets, (createdAtMs, offset) => {
     const local = new Date(createdAtMs + offset * 60_000).toISOString().replaceAll(/[-:TZ]/g, '')
@@ -87,7 +87,7 @@ test('a WMI date is read in any time zone', () => {
       { pid: 8, parentPid: 4, createdAtMs },
     ])
   })
-  fc.assert(property, { seed: 1 })
+  await fc.assert(property, { seed: 1 })
 })
 
 test('on Windows, orphans stay members, and a reused PID makes no process a member', async () => {

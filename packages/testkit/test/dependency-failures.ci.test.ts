@@ -1,7 +1,7 @@
 import { once } from 'node:events'
 import { createServer } from 'node:http'
 import { connect } from 'node:net'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, onTestFinished, test } from 'vitest'
 import { httpMethodOf } from '../src/checker/dependencies/http-errors.ts'
 import { TcpProxy } from '../src/checker/dependencies/tcp-proxy.ts'
@@ -66,7 +66,7 @@ test('a slow request is not lost if its client closes the connection', async () 
   expect(executed).toEqual([7])
 })
 
-test('only an HTTP/1 request line is recognized', () => {
+test('only an HTTP/1 request line is recognized', async () => {
   const methods = fc.constantFrom('GET', 'HEAD', 'POST')
   const property = fc.property(
     methods,
@@ -79,7 +79,7 @@ test('only an HTTP/1 request line is recognized', () => {
         expect(parse(line)).toBeNull()
     },
   )
-  fc.assert(property, { seed: 1 })
+  await fc.assert(property, { seed: 1 })
 })
 
 test.for([

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { UsageError } from '@trimaran/common/tool'
 import { encodeRecord } from '../src/cluster/records/record.ts'
@@ -48,12 +48,12 @@ test.each([
   ])
 })
 
-test('any JSON value is stored unchanged', () => {
+test('any JSON value is stored unchanged', async () => {
   const property = fc.property(fc.jsonValue({ stringUnit: 'binary' }), fc.bigInt(), (json, id) => {
     const text = stringifyExactJson({ json, id })
     expect(String(stored(`{"value":${text}}`)[0].value)).toBe(text)
   })
-  fc.assert(property, { seed: 1, numRuns: 100 })
+  await fc.assert(property, { seed: 1, numRuns: 100 })
 })
 
 test('$n is the position in the list, also through aliases and merge keys', () => {
@@ -125,7 +125,7 @@ test.each([
   expect(() => read(text)).toThrow(message)
 })
 
-test('an edited spec either loads or is rejected with a position', () => {
+test('an edited spec either loads or is rejected with a position', async () => {
   const token = fc.constantFrom('', '[]', '{}', '~', '0', '*a', '"', '__proto__', 'key', 'count')
   const words = routed.split(/(\{[^{}]*\}|[\w.$-]+)/)
   const property = fc.property(fc.nat(words.length - 1), token, (at, replacement) => {
@@ -136,7 +136,7 @@ test('an edited spec either loads or is rejected with a position', () => {
         throw error
     }
   })
-  expect(() => fc.assert(property, { seed: 1, numRuns: 150 })).not.toThrow()
+  await expect(fc.assert(property, { seed: 1, numRuns: 150 })).resolves.toBeUndefined()
 })
 
 test('env expands only known variables', () => {

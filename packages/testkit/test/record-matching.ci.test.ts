@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { Guarantee } from '../src/checker/assertions/guarantees.ts'
 import { encodeRecord, toStored } from '../src/cluster/records/record.ts'
@@ -15,7 +15,7 @@ const problemsOf = (output, expected, isTopic = true) =>
 const fromJson = (text: string) => recordFromJson(parseExactJson(text), 'test')
 const id = 1234567890123456789n
 
-test('whatever can be produced matches itself, and nothing else', () => {
+test('whatever can be produced matches itself, and nothing else', async () => {
   const property = fc.property(recordPair, ([record, other]) => {
     const [stored, otherStored] = [store(record.seed), store(other.seed)]
     const { offset: _, ...returned } = fromJson(JSON.stringify(recordToJson(stored)))
@@ -27,7 +27,7 @@ test('whatever can be produced matches itself, and nothing else', () => {
     }
     expect(problemsOf([stored], [stored])).toEqual([])
   })
-  fc.assert(property, { seed: 1, numRuns: 200 })
+  await fc.assert(property, { seed: 1, numRuns: 200 })
 })
 
 const order = store({

@@ -3,7 +3,7 @@ import { type LocalCluster, startCluster } from 'trimaran'
 import { Cluster } from '../src/index.ts'
 import { parseJaasConfig } from '@trimaran/security/jaas'
 import { parseProperties } from '@trimaran/config/properties-file'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
 import { buildCredentials } from '../../local-cluster/src/secure/credentials.ts'
 import { watchWarnings } from './support/warnings.ts'
@@ -201,7 +201,7 @@ test.each([
   expect(text).not.toContain('MARKED')
 })
 
-test('any user name and password round-trip through client.properties', () => {
+test('any user name and password round-trip through client.properties', async () => {
   const texts = fc.string({ unit: fc.constantFrom(...'a"\'\\\n\r\t ;=#$/ä€😀'), minLength: 1 })
   const holds = fc.property(texts, texts, (username, word) => {
     const login = { protocol: 'SASL_PLAINTEXT', mechanism: 'PLAIN', username, password: word }
@@ -209,5 +209,5 @@ test('any user name and password round-trip through client.properties', () => {
     const { options } = parseJaasConfig('sasl.jaas.config', jaas)
     expect(Object.fromEntries(options)).toEqual({ username, password: word })
   })
-  fc.assert(holds, { seed: 37 })
+  await fc.assert(holds, { seed: 37 })
 })

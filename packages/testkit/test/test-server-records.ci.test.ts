@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { Kafka } from 'kafkajs'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { startTestServer, type TestServer } from '../src/runners/test-server/test-server.ts'
@@ -24,7 +24,7 @@ const assertOutput = (output: string, expected: string, status?: number) =>
   post('assert.exactlyOnce', `{"output":${output},"expected":${expected},"timeoutMs":0.0}`, status)
 
 test('whatever can be produced over HTTP matches itself, and nothing else', async () => {
-  const pairs = fc.sample(recordPair, { seed: 2, numRuns: 500 })
+  const pairs = await fc.sample(recordPair, { seed: 2, numRuns: 500 })
   const [records, others] = [0, 1].map(
     side =>
       `[${pairs.map((pair, at) => `{"timestamp":${at + 1},${pair[side].json.slice(1)}`).join()}]`,

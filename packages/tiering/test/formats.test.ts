@@ -1,6 +1,6 @@
 import { Prng } from '@trimaran/common'
 import { encodeBatch } from '@trimaran/protocol'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { decodeChunk, encodeChunk } from '../src/format/chunk.ts'
 import { decodeJson, encodeJson } from '../src/format/document.ts'
@@ -25,14 +25,14 @@ const corruption = fc.oneof(
     .map(extra => bytes => Buffer.concat([bytes, extra])),
 )
 
-test('a document round-trips, and any modification is reported as corruption', () => {
+test('a document round-trips, and any modification is reported as corruption', async () => {
   const property = fc.property(fc.jsonValue(), corruption, (value, corrupted) => {
     const bytes = encodeJson('page', value)
     expect(JSON.stringify(decodeJson('page', bytes, 'KEY'))).toBe(JSON.stringify(value))
     expect(() => decodeJson('index', bytes, 'KEY')).toThrow(corrupt)
     expect(() => decodeJson('page', corrupted(bytes), 'KEY')).toThrow(corrupt)
   })
-  fc.assert(property, options)
+  await fc.assert(property, options)
 })
 
 test('the stored header is stable, and a newer format requires an upgrade', () => {
@@ -42,7 +42,7 @@ test('the stored header is stable, and a newer format requires an upgrade', () =
   expect(() => decodeJson('page', Buffer.from('trimaran page 3 0\n'), 'KEY')).toThrow('Upgrade')
 })
 
-test('a chunk round-trips, and any modification is reported as corruption', () => {
+test('a chunk round-trips, and any modification is reported as corruption', async () => {
   const int64 = fc.maxSafeNat()
   const ranges = fc.array(fc.record({ producerId: int64, firstOffset: int64, lastOffset: int64 }))
   const property = fc.property(
@@ -62,10 +62,10 @@ test('a chunk round-trips, and any modification is reported as corruption', () =
       expect(() => decodeChunk(corrupted(bytes), entry, 'KEY')).toThrow(corrupt)
     },
   )
-  fc.assert(property, options)
+  await fc.assert(property, options)
 })
 
-test('every object of a segment refers to it, and other keys are not recognized', () => {
+test('every object of a segment refers to it, and other keys are not recognized', async () => {
   const property = fc.property(
     fc.nat(),
     fc.nat(),
@@ -79,5 +79,5 @@ test('every object of a segment refers to it, and other keys are not recognized'
       }
     },
   )
-  fc.assert(property, options)
+  await fc.assert(property, options)
 })

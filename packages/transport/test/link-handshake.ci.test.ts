@@ -6,7 +6,7 @@ import { connect, createServer } from 'node:net'
 import { join } from 'node:path'
 import { connect as connectTls, TLSSocket } from 'node:tls'
 import { SimClock } from '@trimaran/common/testing/sim-clock'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest'
 import { encodeFrame, messages, readMessage } from '../src/link-security/messages.ts'
 import { emptyResult } from '../src/link-security/proof-exchange.ts'
@@ -306,7 +306,7 @@ test('any garbage after the preface closes the connection, and the node keeps ru
     }),
   )
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(fc.oneof(framed, offer, fc.uint8Array()), { maxLength: 3 }),
       async pieces => {
         await closed(open(b.port).end(Buffer.concat([preface, ...pieces])))

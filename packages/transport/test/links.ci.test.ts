@@ -266,30 +266,27 @@ test('both windows of a link are raised from HTTP/2’s 64 KiB: a megabyte does 
   }
 })
 
-test.skipIf(process.versions.node.startsWith('22.'))(
-  'the frames of one event share a write to the HTTP/2 stream, whichever side has dialled',
-  async () => {
-    const streams = []
-    const channels = ['client', 'server'].map(side => channel(`http2.${side}.stream.created`))
-    const created = ({ stream }) => streams.push(stream)
-    for (const each of channels) each.subscribe(created)
-    const [a, b] = await linkedPair()
-    for (const each of channels) each.unsubscribe(created)
-    for (const [from, to, fromId, toId] of [
-      [a, b, 1, 2],
-      [b, a, 2, 1],
-    ]) {
-      const writes = streams.map(stream => vi.spyOn(stream, 'write').mockClear())
-      for (let epoch = 1; epoch <= 10; epoch++) from.links.send(toId, frame(epoch))
-      while (to.frames.length < 10) await to.next(`frame ${fromId}`)
-      // A ping and a pong, with their gRPC prefixes, can be written at any time.
-      const calls = writes.flatMap(({ mock }) => mock.calls)
-      const isKeepalive = ([bytes]) =>
-        /^(0000000002(4a|52)00)+$/.test(Buffer.from(bytes).toString('hex'))
-      expect(calls.filter(call => !isKeepalive(call))).toHaveLength(1)
-    }
-  },
-)
+test('the frames of one event share a write to the HTTP/2 stream, whichever side has dialled', async () => {
+  const streams = []
+  const channels = ['client', 'server'].map(side => channel(`http2.${side}.stream.created`))
+  const created = ({ stream }) => streams.push(stream)
+  for (const each of channels) each.subscribe(created)
+  const [a, b] = await linkedPair()
+  for (const each of channels) each.unsubscribe(created)
+  for (const [from, to, fromId, toId] of [
+    [a, b, 1, 2],
+    [b, a, 2, 1],
+  ]) {
+    const writes = streams.map(stream => vi.spyOn(stream, 'write').mockClear())
+    for (let epoch = 1; epoch <= 10; epoch++) from.links.send(toId, frame(epoch))
+    while (to.frames.length < 10) await to.next(`frame ${fromId}`)
+    // A ping and a pong, with their gRPC prefixes, can be written at any time.
+    const calls = writes.flatMap(({ mock }) => mock.calls)
+    const isKeepalive = ([bytes]) =>
+      /^(0000000002(4a|52)00)+$/.test(Buffer.from(bytes).toString('hex'))
+    expect(calls.filter(call => !isKeepalive(call))).toHaveLength(1)
+  }
+})
 
 test('links that cannot listen leave nothing behind', async () => {
   const taken = createServer()

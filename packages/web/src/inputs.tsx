@@ -20,7 +20,8 @@ export const TextField = ({
 }: TextProps): VNode => (
   <Field label={label} hint={hint}>
     <input
-      type={type}
+      // Preact's types have a variant for each type of input, and accept no union.
+      type={type as 'text'}
       value={value}
       placeholder={placeholder}
       spellcheck={false}

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { layOutJson } from '../src/records/json-layout.ts'
 
@@ -11,9 +11,9 @@ test('JSON is indented with its digits, escapes and repeated keys', () => {
   )
 })
 
-test('only whitespace between tokens changes, even in truncated JSON', () => {
+test('only whitespace between tokens changes, even in truncated JSON', async () => {
   const bare = (text: string): string => text.replaceAll(/\s/g, '')
-  fc.assert(
+  await fc.assert(
     fc.property(fc.json(), fc.nat(60), (json, length) => {
       expect(JSON.parse(textOf(json))).toEqual(JSON.parse(json))
       expect(bare(textOf(json.slice(0, length)))).toBe(bare(json.slice(0, length)))

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { href, matchRoute, parseLocation } from '../src/location.ts'
 
@@ -7,8 +7,8 @@ const name = fc.oneof(
   fc.string({ unit: fc.constantFrom('/', '?', '#', '%', '2', 'F', '.', '+', ' ', '&', '=', '\n') }),
 )
 
-test('every name round-trips through a URL, even after browser normalization', () => {
-  fc.assert(
+test('every name round-trips through a URL, even after browser normalization', async () => {
+  await fc.assert(
     fc.property(name, name, (group, filter) => {
       const { hash } = new URL(href(['groups', group, 'members'], { filter }), 'http://localhost/')
       const { path, query } = parseLocation(hash)

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { findDivergence } from '../../console/src/topics/divergence.ts'
 import { buildCells, buildSpans } from '../src/topics/log-cells.ts'
@@ -59,7 +59,7 @@ test('an isolated previous leader has records that will be truncated', () => {
   expect(partitionSummaryText(picture)[1]).toContain('3 of them were committed, and are lost.')
 })
 
-test('however far apart the replicas are, the cells are few, contiguous, and aligned with each log end', () => {
+test('however far apart the replicas are, the cells are few, contiguous, and aligned with each log end', async () => {
   const offset = fc.oneof(fc.nat(40), fc.nat(1e9), fc.maxSafeNat())
   const property = fc.property(
     fc.array(offset, { minLength: 2, maxLength: 6 }),
@@ -78,5 +78,5 @@ test('however far apart the replicas are, the cells are few, contiguous, and ali
       )
     },
   )
-  fc.assert(property, { seed: 38, numRuns: 300 })
+  await fc.assert(property, { seed: 38, numRuns: 300 })
 })

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { collapseUnchanged, diffLines, formatSchema } from '../src/schemas/schema-lines.ts'
 
@@ -16,10 +16,10 @@ test('JSON is indented without rounding numbers, and Protobuf keeps its lines', 
   ])
 })
 
-test('a diff contains both versions with their line numbers', () => {
+test('a diff contains both versions with their line numbers', async () => {
   const lines = fc.array(fc.constantFrom('a', 'b', 'c', ''))
   const withNumbers = texts => texts.map((text, index) => [index + 1, text])
-  fc.assert(
+  await fc.assert(
     fc.property(lines, lines, (oldLines, newLines) => {
       const side = (omitted, number) =>
         diffLines(oldLines, newLines)

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { characterPx, placeLabels, computeTicks } from '../src/why/axis.ts'
 import { computeCauseIndexes, buildGuideLines, buildTimeLabels } from '../src/why/steps.ts'
@@ -29,12 +29,12 @@ test('a close effect shows a non-negative relative time, and a late one an absol
   expect(buildTimeLabels(steps)).toEqual([time, time, '+38 ms', '+40 ms', '+0 ms', time])
 })
 
-test('labels stay within their lane and off each other', () => {
+test('labels stay within their lane and off each other', async () => {
   const wish = fc.record({
     x: fc.integer({ min: 0, max: 900 }),
     label: fc.string({ minLength: 1, maxLength: 60, size: 'max' }),
   })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(wish, { maxLength: 12 }), wishes => {
       const boxes = placeLabels(wishes, 900)
         .filter(label => label !== null)

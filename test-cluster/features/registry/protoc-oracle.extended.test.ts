@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { generatedSchema } from '@trimaran/test-support/schema/protobuf/generator'
 import { hasProtoc, runProtoc } from '@trimaran/test-support/schema/protobuf/protoc'
@@ -43,9 +43,9 @@ describe.skipIf(!hasProtoc)('Protobuf descriptors match protoc', { timeout: 300_
     expectMatch(text)
   })
 
-  test('generated schemas', () => {
+  test('generated schemas', async () => {
     expect.hasAssertions()
-    fc.assert(fc.property(generatedSchema, expectMatch), {
+    await fc.assert(fc.property(generatedSchema, expectMatch), {
       seed: 56,
       numRuns: 300,
       endOnFailure: true,

@@ -34,7 +34,7 @@ async function startNode() {
   const name = `trimaran-workers-${port}`
   const options = `-d --name ${name} --network host --memory ${limitMiB}m --memory-swap ${limitMiB}m`
   onTestFinished(async () => void (await docker('rm', '-f', name)))
-  const command = ['node:24-bookworm-slim', 'node', main, 'start', ...settings]
+  const command = ['node:26-bookworm-slim', 'node', main, 'start', ...settings]
   await docker('run', ...options.split(' '), '-v', `${root}:${root}:ro`, ...command)
   await expect.poll(async () => (await fetch(`http://${http}/readyz`)).ok, eventually).toBe(true)
   return { name, broker, http: `http://${http}`, registry: `http://${registry}` }

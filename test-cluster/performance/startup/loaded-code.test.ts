@@ -271,7 +271,7 @@ function reachableChunks(globs: string[], importPattern: RegExp): Set<string> {
 const manifest = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
 const publicFiles = JSON.stringify(manifest.exports).match(/[\w-]+\.js\b/g)
 
-// On Node 22, `require` throws if it reaches a module that `import()` is still loading.
+// `require` can throw if it reaches a module that `import()` is still loading.
 test.each([
   { program: 'a node process', main: 'core-node-*.js', entries: [] },
   { program: 'startCluster', main: 'index.js', entries: publicFiles },

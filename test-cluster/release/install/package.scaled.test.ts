@@ -31,8 +31,8 @@ const exampleClients = ['@kafkajs/confluent-schema-registry', '@platformatic/kaf
   })
   .join(' ')
 
-/** The oldest supported Node, such as `22.15.0`. */
-const oldest = `${engines.node.slice('>='.length)}.0`
+/** The oldest supported Node, such as `26.0.0`. */
+const oldest = `${engines.node.slice('>='.length)}.0.0`
 /** A shell line that puts that Node first in the PATH. */
 let onOldest: string
 
@@ -140,8 +140,7 @@ describe.each([
       recursive: true,
     })
     const command = 'npx trimaran test sink.yaml --fault redelivery -- node service.ts sink buggy'
-    const options = 'NODE_OPTIONS=--experimental-strip-types'
-    expect(await shell(`${onOldest} cd spec && ${options} ${command} || echo "code $?"`)).toMatch(
+    expect(await shell(`${onOldest} cd spec && ${command} || echo "code $?"`)).toMatch(
       /Failed under redelivery.*code 4/s,
     )
   })

@@ -12,8 +12,7 @@ import manifest from '../../../package.json' with { type: 'json' }
 
 /** The path in the `wine64` package of Debian and Ubuntu. */
 export const wine = '/usr/lib/wine/wine64'
-/** Node.js 24 needs functions that Wine 8 lacks. */
-const nodeVersion = '22.22.0'
+const nodeVersion = '26.13.1'
 
 const cache = join(process.env['XDG_CACHE_HOME'] ?? join(homedir(), '.cache'), 'trimaran/wine')
 const prefix = join(cache, 'prefix')
@@ -59,7 +58,20 @@ export function prepareWine(): void {
     "Object.assign(require('net').Socket.prototype, { setKeepAlive() { return this } })\n",
   )
   addRandomLibrary(cwd)
+  hidePlaceholderAllocation()
   fs.writeFileSync(stamp, wanted)
+}
+
+/**
+ * Wine 8 has `VirtualAlloc2`, but not its placeholders, so V8 aborts at startup. If V8 cannot find
+ * that function by name, it reserves memory as on older versions of Windows.
+ */
+function hidePlaceholderAllocation(): void {
+  const program = fs.readFileSync(nodeExe)
+  const position = program.indexOf('VirtualAlloc2\0')
+  if (position < 0) return
+  program.write('VirtualAllocX', position)
+  fs.writeFileSync(nodeExe, program)
 }
 
 /** The native codecs import `ProcessPrng`, which Wine 8 lacks. `RtlGenRandom` is equivalent. */

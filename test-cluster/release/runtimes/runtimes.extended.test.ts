@@ -17,7 +17,7 @@ import {
   root,
 } from './tools.ts'
 
-const nodeVersions = ['22.15.0', process.versions.node, '26.15.1']
+const nodeVersions = ['26.0.0', process.versions.node]
 const noPrivateApis = { TRIMARAN_DISABLE_PRIVATE_APIS: 'all' }
 const project = createProject()
 const yarnProject = createProject()
@@ -100,7 +100,9 @@ async function validationDifferences(client: ClusterClient): Promise<string[]> {
 }
 
 test('private APIs are enabled on exactly the Node versions that are tested here', () => {
-  expect(nodeVersions.map(version => Number.parseInt(version, 10))).toEqual(testedNodeMajors)
+  expect([...new Set(nodeVersions.map(version => Number.parseInt(version, 10)))]).toEqual(
+    testedNodeMajors,
+  )
 })
 
 describe.each(runtimes)('$name', { timeout }, ({ install }) => {

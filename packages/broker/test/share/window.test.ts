@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { deliveryStates } from '@trimaran/coordinator'
 import { errorCodes } from '@trimaran/protocol'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { parseAcknowledgements, acknowledgeTypes } from '../../src/share/acknowledgements.ts'
 import { excessLocksMax } from '../../src/share/selection.ts'
@@ -353,7 +353,7 @@ class Model {
   }
 }
 
-test('the runs match a per-offset model, also across failovers, and every record is eventually finished', () => {
+test('the runs match a per-offset model, also across failovers, and every record is eventually finished', async () => {
   const lengths = fc.array(fc.integer({ min: -2, max: 9 }).filter(Boolean), {
     minLength: 5,
     maxLength: 15,
@@ -380,5 +380,5 @@ test('the runs match a per-offset model, also across failovers, and every record
       }
     },
   )
-  fc.assert(property, { seed: 932, numRuns: 100 })
+  await fc.assert(property, { seed: 932, numRuns: 100 })
 })

@@ -331,13 +331,11 @@ async function watch(
   let failure = ''
   while ((await stop.race(sleep(watchEveryMs))) !== 'stopped') {
     const report = await read().catch((error: unknown) => {
-      if (
-        !(
-          error instanceof ClientError ||
-          error instanceof ConnectionError ||
-          error instanceof RetriableError
-        )
-      )
+      if (!(
+        error instanceof ClientError ||
+        error instanceof ConnectionError ||
+        error instanceof RetriableError
+      ))
         throw error
       if (failure === '') printWarning(formatErrorMessage(error))
       failure = formatErrorMessage(error)

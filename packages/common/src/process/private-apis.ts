@@ -23,7 +23,7 @@ export type PrivateApi = (typeof privateApis)[number]
  * test-cluster/release/runtimes/ runs on each of these. Add a version only when those tests pass on
  * it.
  */
-export const testedNodeMajors: readonly number[] = [22, 24, 26]
+export const testedNodeMajors: readonly number[] = [26]
 
 /**
  * The environment variable that disables private APIs: `all`, or a comma-separated list of names.

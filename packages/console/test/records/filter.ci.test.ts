@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { Content } from '../../src/records/content.ts'
 import { compareNumerals } from '@trimaran/common/raw-numbers'
@@ -84,7 +84,7 @@ test.each([
   expect(() => parseFilter(filter)).toThrow(sentence)
 })
 
-test('any text parses or throws a FilterError, and a filter accepts any value', () => {
+test('any text parses or throws a FilterError, and a filter accepts any value', async () => {
   const word = fc.constantFrom(
     ...'value key headers time . [ ] * ( ) " \' \\ = != < and or not contains exists 1 a null'.split(
       ' ',
@@ -102,7 +102,7 @@ test('any text parses or throws a FilterError, and a filter accepts any value', 
       return error instanceof FilterError ? 'rejected' : error
     }
   }
-  fc.assert(
+  await fc.assert(
     fc.property(text, fc.json(), (filter, value) => {
       expect(['boolean', 'rejected']).toContain(outcomeOf(filter, value))
     }),
@@ -110,11 +110,11 @@ test('any text parses or throws a FilterError, and a filter accepts any value', 
   )
 })
 
-test('a text is found at any path, however its JSON is escaped', () => {
+test('a text is found at any path, however its JSON is escaped', async () => {
   const escaped = (json: string) =>
     json.replaceAll(/[^ -~]|\//g, each => `\\u${each.charCodeAt(0).toString(16).padStart(4, '0')}`)
   const name = fc.string({ unit: 'grapheme' })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(name, { minLength: 1, maxLength: 3 }), name, (steps, text) => {
       const json = JSON.stringify(steps.reduceRight((inner, step) => ({ [step]: inner }), text))
       const path = pathText({ root: 'value', steps })
@@ -128,12 +128,12 @@ test('a text is found at any path, however its JSON is escaped', () => {
   )
 })
 
-test('numbers compare exactly, wherever the decimal point is', () => {
+test('numbers compare exactly, wherever the decimal point is', async () => {
   const near = fc.tuple(
     fc.bigInt({ min: -(2n ** 70n), max: 2n ** 70n }),
     fc.bigInt({ min: -2n, max: 2n }),
   )
-  fc.assert(
+  await fc.assert(
     fc.property(near, ([a, step]) => {
       expect(compareNumerals(`${a}.00`, `${a + step}000e-3`)).toBe(Math.sign(Number(-step)))
       expect(matches(`value.n < ${a + step}`, `{"n":${a}}`)).toBe(step > 0n)

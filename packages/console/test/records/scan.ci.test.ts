@@ -1,6 +1,6 @@
 import { ConnectionError } from '@trimaran/client'
 import { encodeBatch, encodeMarkerBatch, assignOffsetAndEpoch } from '@trimaran/protocol'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { splitIntoBatches, DecompressedBatch } from '../../src/records/batches.ts'
 import { encodeCursor, parseCursor } from '../../src/records/range.ts'
@@ -88,7 +88,7 @@ test('paging by cursor returns each matching record once and in order, for any b
     cut: fc.nat(3),
   })
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       given,
       async ({ plans, isBackward, fetchBytes, rows, bytes, every, stable, cut }) => {
         const partitions = plans.map(partitionOf)
@@ -259,7 +259,7 @@ test('a batch that is too large to relay is requested only once', async () => {
   ])
 })
 
-test('any text parses as a cursor or is rejected', () => {
+test('any text parses as a cursor or is rejected', async () => {
   const text = fc.stringMatching(/^x\.(newest|old)(\.[0-9az-]{0,14}(-[0z]{1,12}){2,3}){0,3}$/)
   const outcomeOf = (cursor: string) => {
     try {
@@ -270,7 +270,7 @@ test('any text parses as a cursor or is rejected', () => {
       return error.status === 400
     }
   }
-  fc.assert(
+  await fc.assert(
     fc.property(text, cursor => void expect(outcomeOf(cursor)).toBe(true)),
     seeded,
   )

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { consumerAssignors } from '../../src/assignors/index.ts'
 import { range } from '../../src/assignors/range.ts'
@@ -20,7 +20,7 @@ import {
 } from './support.ts'
 
 describe.each([...consumerAssignors])('%s', (_, assignor) => {
-  test('gives each subscribed partition to one subscriber, whatever the previous target was', () => {
+  test('gives each subscribed partition to one subscriber, whatever the previous target was', async () => {
     const property = fc.property(anyMembers, counts, (members, topics) => {
       const targets = assign(assignor, members, topics)
       const subscribed = Object.entries(topics)
@@ -33,10 +33,10 @@ describe.each([...consumerAssignors])('%s', (_, assignor) => {
           expect(partitions).toEqual(partitions.toSorted((a, b) => a - b))
         }
     })
-    fc.assert(property, seeded)
+    await fc.assert(property, seeded)
   })
 
-  test('depends on no order, and leaves its own result as it is', () => {
+  test('depends on no order, and leaves its own result as it is', async () => {
     const property = fc.property(anyMembers, counts, (members, topics) => {
       const targets = assign(assignor, members, topics)
       const reversed = members.toReversed().map(each => ({
@@ -48,7 +48,7 @@ describe.each([...consumerAssignors])('%s', (_, assignor) => {
       const again = assign(assignor, withTargets(members, targets), topics)
       for (const [id, target] of targets) expect(again.get(id)).toBe(target)
     })
-    fc.assert(property, seeded)
+    await fc.assert(property, seeded)
   })
 
   test('has nothing to do for no members', () => {
@@ -82,7 +82,7 @@ describe('range', () => {
 })
 
 describe('uniform', () => {
-  test('balances equal subscriptions with the fewest moves', () => {
+  test('balances equal subscriptions with the fewest moves', async () => {
     const property = fc.property(equalMembers, counts, fc.nat(), (drawn, topics, cut) => {
       // Some of the members had everything, unevenly.
       const members = withTargets(drawn, assign(range, drawn.slice(cut % drawn.length), topics))
@@ -93,10 +93,10 @@ describe('uniform', () => {
       const fewest = before.reduce((sum, load, at) => sum + Math.max(0, load - loads[at]), 0)
       expect(lossOf(members, targets)).toBe(fewest)
     })
-    fc.assert(property, seeded)
+    await fc.assert(property, seeded)
   })
 
-  test('leaves no partition that a subscriber with two fewer could take', () => {
+  test('leaves no partition that a subscriber with two fewer could take', async () => {
     const property = fc.property(anyMembers, counts, (members, topics) => {
       const targets = assign(uniform, members, topics)
       const loadOf = ({ memberId }) => keysOf(targets.get(memberId)).length
@@ -106,10 +106,10 @@ describe('uniform', () => {
           expect(loadOf(owner) - least).toBeLessThanOrEqual(1)
         }
     })
-    fc.assert(property, seeded)
+    await fc.assert(property, seeded)
   })
 
-  test('takes nothing from a balanced group for a new partition, then a new topic (KAFKA-18688)', () => {
+  test('takes nothing from a balanced group for a new partition, then a new topic (KAFKA-18688)', async () => {
     const property = fc.property(equalMembers, counts, (members, topics) => {
       const steps = [
         { ...topics, b: topics.b + 1 },
@@ -122,7 +122,7 @@ describe('uniform', () => {
         before = withTargets(members, targets)
       }
     })
-    fc.assert(property, seeded)
+    await fc.assert(property, seeded)
   })
 
   test.each([

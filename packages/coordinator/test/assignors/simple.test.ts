@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { simple } from '../../src/assignors/index.ts'
 import {
@@ -25,14 +25,14 @@ function expectShared(targets, partitions: string[]) {
   expect(all.sort()).toEqual(partitions.flatMap(each => Array(sharing).fill(each)).sort())
 }
 
-test('each initialized partition gets ⌈M/P⌉ members, and each member an equal share', () => {
+test('each initialized partition gets ⌈M/P⌉ members, and each member an equal share', async () => {
   const property = fc.property(equalMembers, initialized, (members, topics) => {
     const subscribed = Object.entries(topics).filter(([topic]) => members[0].topics.has(topic))
     const targets = assign(simple, members, topics)
     expectShared(targets, keysOf(subscribed))
     expect(spreadOf(loadsOf(targets))).toBeLessThanOrEqual(1)
   })
-  fc.assert(property, seeded)
+  await fc.assert(property, seeded)
 })
 
 test('where subscriptions differ, each topic is shared among its own subscribers', () => {
@@ -44,7 +44,7 @@ test('where subscriptions differ, each topic is shared among its own subscribers
   })
 })
 
-test('no subscriber is idle, the order plays no part, and a result stays as it is', () => {
+test('no subscriber is idle, the order plays no part, and a result stays as it is', async () => {
   const property = fc.property(anyMembers, initialized, (members, topics) => {
     const targets = assign(simple, members, topics)
     for (const each of members) {
@@ -55,7 +55,7 @@ test('no subscriber is idle, the order plays no part, and a result stays as it i
     const again = assign(simple, withTargets(members, targets), topics)
     for (const [id, target] of targets) expect(again.get(id)).toBe(target)
   })
-  fc.assert(property, seeded)
+  await fc.assert(property, seeded)
 })
 
 test.each([1, 2, 7, 20])(

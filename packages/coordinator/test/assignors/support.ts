@@ -1,5 +1,5 @@
 import { runToCompletion } from '@trimaran/common'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 
 export const seeded = {
   seed: Number(process.env.SEED ?? 39),

@@ -1,5 +1,5 @@
 import { errorCodes } from '@trimaran/protocol'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { text } from '../requests.ts'
 import { ClassicConsumer, classicGroup, joinFields, ofOrders, start } from './support.ts'
@@ -271,7 +271,7 @@ test('a subscription of random bytes is rejected or harmless, and the group cont
   const a = await world.joined('a')
   const bytes = fc.array(fc.oneof(fc.constantFrom(0, 0, 1, 255), fc.nat(255)), { maxLength: 30 })
   await fc.assert(
-    fc.asyncProperty(bytes, async metadata => {
+    fc.property(bytes, async metadata => {
       const { errorCode } = await world.join({
         requireKnownMemberId: false,
         protocols: [{ name: 'range', metadata: Uint8Array.from(metadata) }],

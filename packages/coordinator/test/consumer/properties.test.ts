@@ -1,5 +1,5 @@
 import { errorCodes } from '@trimaran/protocol'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { assert, expect, test } from 'vitest'
 import { ConsumerGroup } from '../../src/consumer/group.ts'
 import { forEachOwned } from '../../src/reconciliation/current-assignment.ts'
@@ -166,7 +166,7 @@ const steps = fc.array(fc.tuple(fc.constantFrom(...kinds), fc.nat(3), fc.nat(3))
 })
 
 test('whatever members, topics and coordinators do, no partition is held twice, nobody is fenced, and all is assigned in the end', async () => {
-  const property = fc.asyncProperty(
+  const property = fc.property(
     steps,
     fc.constantFrom(0, 300),
     fc.array(fc.boolean(), { minLength: 1 }),

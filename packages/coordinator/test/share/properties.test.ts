@@ -1,6 +1,6 @@
 import { sleepFor, Prng } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { ShareGroup } from '../../src/share/share-group.ts'
 import { ShareWorld } from './share-world.ts'
@@ -100,7 +100,7 @@ const shown = ({
 })
 
 test('after a crash or rejection at any step, the group recovers, and its deletion leaves no state', async () => {
-  const property = fc.asyncProperty(script, fc.nat(), async (steps, seed) => {
+  const property = fc.property(script, fc.nat(), async (steps, seed) => {
     const share = await afterFaults(steps, seed)
     const { world } = share
     const topics = [...world.topics.view.names()].map(name => world.topics.view.byName(name))

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import {
   countCompleteRecords,
@@ -27,8 +27,8 @@ function stored(all) {
   return { state, startOffset }
 }
 
-test('whatever is written in any order, batches stay disjoint and joined, and no offset goes back (KAFKA-18494)', () => {
-  fc.assert(
+test('whatever is written in any order, batches stay disjoint and joined, and no offset goes back (KAFKA-18494)', async () => {
+  await fc.assert(
     fc.property(writes, all => {
       const { state, startOffset } = stored(all)
       const written = byOffset(all.flatMap(([, list]) => list)).filter(([at]) => at >= startOffset)

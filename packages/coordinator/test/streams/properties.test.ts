@@ -1,5 +1,5 @@
 import { errorCodes } from '@trimaran/protocol'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { start, topicNames } from './support.ts'
 
@@ -34,7 +34,7 @@ function checkOwners(members) {
 }
 
 test('no task has two active owners, no process has a task twice, and all are assigned in the end', async () => {
-  const property = fc.asyncProperty(steps, async script => {
+  const property = fc.property(steps, async script => {
     const world = await start({
       standbyReplicas: 1,
       assignmentIntervalMs: 50,

@@ -1,5 +1,5 @@
 import { runToCompletion } from '@trimaran/common'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { assignTasks } from '../../src/streams/sticky-assignor.ts'
 
@@ -27,7 +27,7 @@ const tasksOf = ({ target }, role) =>
 const shapes = fc.array(fc.tuple(fc.integer({ min: 1, max: 9 }), fc.boolean()), { maxLength: 4 })
 const processIds = fc.array(fc.integer({ min: 0, max: 4 }), { minLength: 1, maxLength: 9 })
 
-test('assignments are complete, balanced and sticky, and no process has a task twice', () => {
+test('assignments are complete, balanced and sticky, and no process has a task twice', async () => {
   const property = fc.property(
     shapes,
     processIds,
@@ -75,7 +75,7 @@ test('assignments are complete, balanced and sticky, and no process has a task t
         expect(actives(shrunk)[index]).toEqual(expect.arrayContaining(before))
     },
   )
-  fc.assert(property, { seed: 1071, numRuns: 300 })
+  await fc.assert(property, { seed: 1071, numRuns: 300 })
 })
 
 test('tasks spread over processes before threads, and each subtopology over the members', () => {

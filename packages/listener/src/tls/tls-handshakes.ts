@@ -82,7 +82,7 @@ export class TlsHandshakes {
     this.#server.on('resumeSession', (_id, proceed) =>
       schedulerOf(options.clock).start(
         job,
-        this.#replyToHello(() => void proceed(null, null)),
+        this.#replyToHello(() => void proceed(null)),
       ),
     )
   }

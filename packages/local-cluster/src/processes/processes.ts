@@ -40,8 +40,8 @@ const nodeProcess = fileURLToPath(siblingModuleUrl(import.meta, 'node-process'))
  */
 export const mallocSettings = { MALLOC_ARENA_MAX: '1' }
 /**
- * Sets the size of libuv's thread pool through the environment, because some Node releases, such as
- * 22.15, start the pool before a program can resize it (see server/src/run-node.ts).
+ * Sets the size of libuv's thread pool through the environment, because a preloaded module can
+ * start the pool before the program resizes it (see server/src/run-node.ts).
  */
 export const threadPoolSettings = { UV_THREADPOOL_SIZE: '16' }
 const nodeEnvironment = {

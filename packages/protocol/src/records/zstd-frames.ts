@@ -1,6 +1,6 @@
 /**
  * Checks the framing of zstd data (RFC 8878, section 3.1), so that validation does not depend on
- * the runtime. Node 22 does not report a truncated frame, and libzstd checks different limits
+ * the runtime. Not all of them report a truncated frame, and libzstd checks different limits
  * depending on whether the content fits its output buffer.
  */
 import { ProtocolError } from '../errors.ts'

@@ -2,7 +2,7 @@
  * A message between the pool and a worker. It carries several jobs, with all their bytes in one
  * buffer.
  */
-import type { MessagePort } from 'node:worker_threads'
+import type { Worker } from 'node:worker_threads'
 import { type JobPayload, markTransferable, totalLength, transferList } from '@trimaran/common'
 
 export interface Message<T> {
@@ -28,7 +28,7 @@ export const payloadSizeOf = ({ bytes }: JobPayload<unknown>): number => totalLe
  * buffer.
  */
 export function postPayloads<T>(
-  port: Pick<MessagePort, 'postMessage'>,
+  port: Pick<Worker, 'postMessage'>,
   payloads: readonly JobPayload<T>[],
 ): void {
   const joined = Buffer.allocUnsafeSlow(

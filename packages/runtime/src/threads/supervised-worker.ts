@@ -132,7 +132,7 @@ export class SupervisedWorker<Message extends { readonly kind: string }, Result>
     this.#watchdog = setInterval(() => {
       if (++missedPings > missedPingsMax) return fail(classifyUnresponsive(cpuMs))
       worker.postMessage({ kind: 'ping' } satisfies Ping)
-      // Node.js before 22.19 and other runtimes lack this method.
+      // Bun and Deno may lack this method.
       if (missedPings === 1) cpuMs = typeof worker.cpuUsage === 'function' ? [] : null
       else if (cpuMs !== null) {
         const samples = cpuMs

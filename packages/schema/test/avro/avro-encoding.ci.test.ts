@@ -1,6 +1,6 @@
 import { BinaryWriter } from '@bufbuild/protobuf/wire'
 import avsc from 'avsc'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { SchemaError } from '../../src/format.ts'
 import {
@@ -70,8 +70,8 @@ const plain = value =>
         ? Object.fromEntries(Object.entries(value).map(([key, each]) => [key, plain(each)]))
         : value
 
-test('decodes Avro written by avsc', () => {
-  fc.assert(
+test('decodes Avro written by avsc', async () => {
+  await fc.assert(
     fc.property(sample, ([schema, value]) => {
       expect(JSON.parse(avro(schema, avsc.Type.forSchema(schema).toBuffer(value)))).toEqual(
         plain(value),
@@ -81,7 +81,7 @@ test('decodes Avro written by avsc', () => {
   )
 })
 
-test('any schema with any bytes gives JSON or a SchemaError', () => {
+test('any schema with any bytes gives JSON or a SchemaError', async () => {
   const broken = fc.record({
     type: fc.constantFrom('record', 'enum', 'fixed', 'map', 'bytes', 'long'),
     name: fc.jsonValue(),
@@ -97,7 +97,7 @@ test('any schema with any bytes gives JSON or a SchemaError', () => {
       return error instanceof SchemaError
     }
   }
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.oneof(
         sample.map(([schema]) => schema),
@@ -139,8 +139,8 @@ test('unbounded Avro data is rejected, and names in a schema are never evaluated
   ).toEqual({ [name]: null })
 })
 
-test('encodes decoded JSON to the bytes that avsc wrote', () => {
-  fc.assert(
+test('encodes decoded JSON to the bytes that avsc wrote', async () => {
+  await fc.assert(
     fc.property(sample, ([type, a]) => {
       const bytes = avsc.Type.forSchema(single(type)).toBuffer({ a })
       const schema = parse(single(type))
@@ -154,7 +154,7 @@ const logical = (type: string, logicalType: string) => ({ type, logicalType })
 const money = { type: 'bytes', logicalType: 'decimal', precision: 6, scale: 2 }
 const millis = logical('long', 'timestamp-millis')
 
-test('logical types survive decoding and encoding', () => {
+test('logical types survive decoding and encoding', async () => {
   const longs = fc
     .tuple(fc.bigInt(), fc.integer({ min: 1, max: 64 }))
     .map(([value, bits]) => long(BigInt.asIntN(bits, value)))
@@ -169,7 +169,7 @@ test('logical types survive decoding and encoding', () => {
   ]
   for (const [type, payloads] of cases) {
     const schema = parse(type)
-    fc.assert(
+    await fc.assert(
       fc.property(payloads, payload => {
         expect(schema.encode(schema.decode(payload))).toEqual(payload)
       }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { SchemaError } from '../../src/format.ts'
 import { closed, draft2020, open, parse, verdict } from './support.ts'
@@ -40,18 +40,18 @@ function succeeds(action: () => unknown): boolean {
   }
 }
 
-test('normalization is stable, and neither it nor a description affects compatibility', () => {
+test('normalization is stable, and neither it nor a description affects compatibility', async () => {
   const property = fc.property(schema, source => {
     const normalized = parse(source).normalized()
     expect(parse(normalized).normalized()).toBe(normalized)
     expect(parse(normalized).equivalenceKey()).toBe(parse(source).equivalenceKey())
     expect(verdict(normalized, { ...source, description: 'changed' })).toBe('BF')
   })
-  fc.assert(property, { seed: 56, numRuns: 150 })
+  await fc.assert(property, { seed: 56, numRuns: 150 })
 })
 
-test('a backward compatible schema accepts the values of the old one', () => {
-  const samples = fc.sample(schema, { seed: 56, numRuns: 60 }).map(source => {
+test('a backward compatible schema accepts the values of the old one', async () => {
+  const samples = (await fc.sample(schema, { seed: 56, numRuns: 60 })).map(source => {
     const parsed = parse(source)
     return { parsed, accepted: values.filter(value => succeeds(() => parsed.encode(value))) }
   })
@@ -66,7 +66,7 @@ test('a backward compatible schema accepts the values of the old one', () => {
     expect(updated.accepted).toEqual(expect.arrayContaining(old.accepted))
 })
 
-test('arbitrary keyword values cause only schema errors', () => {
+test('arbitrary keyword values cause only schema errors', async () => {
   const keyword = fc.constantFrom(
     'type',
     '$id',
@@ -97,5 +97,5 @@ test('arbitrary keyword values cause only schema errors', () => {
       expect(() => succeeds(use)).not.toThrow()
     },
   )
-  fc.assert(property, { seed: 56, numRuns: 300 })
+  await fc.assert(property, { seed: 56, numRuns: 300 })
 })

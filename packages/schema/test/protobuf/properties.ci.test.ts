@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { SchemaError } from '../../src/format.ts'
 import { rawFields } from '../../src/protobuf/decoder.ts'
@@ -25,9 +25,9 @@ const summary = schema => ({
   indexes: messageIndexes(schema.files.file.proto.messageType),
 })
 
-test('the canonical, normalized and serialized forms are all the same schema', () => {
+test('the canonical, normalized and serialized forms are all the same schema', async () => {
   const examples = Object.values(validSchemas).map(text => [text])
-  fc.assert(
+  await fc.assert(
     fc.property(generatedSchema, text => {
       const schema = parse(text, library)
       const forms = [schema.canonical(), schema.normalized(), schema.formatted('serialized')]
@@ -43,7 +43,7 @@ test('the canonical, normalized and serialized forms are all the same schema', (
   )
 })
 
-test('a mutated schema is rejected, or has a stable canonical form', () => {
+test('a mutated schema is rejected, or has a stable canonical form', async () => {
   const mutations = Object.values(validSchemas).flatMap(text => {
     const bytes = Buffer.from(parse(text, library).formatted('serialized'), 'base64')
     return [
@@ -51,7 +51,7 @@ test('a mutated schema is rejected, or has a stable canonical form', () => {
       mutationOf([...bytes]).map(each => Buffer.from(each).toString('base64')),
     ]
   })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(...mutations), text => {
       const canonical = attempt(() => parse(text, library))?.canonical()
       expect(canonical && parse(canonical, library).canonical()).toBe(canonical)
@@ -60,9 +60,9 @@ test('a mutated schema is rejected, or has a stable canonical form', () => {
   )
 })
 
-test('any bytes decode to JSON or a SchemaError, with or without a schema', () => {
+test('any bytes decode to JSON or a SchemaError, with or without a schema', async () => {
   const schemas = Object.values(validSchemas).map(text => parse(text, library))
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom(...schemas), fc.uint8Array({ max: 40 }), (schema, bytes) => {
       expect(() => JSON.parse(attempt(() => schema.decode(Buffer.of(0, ...bytes))))).not.toThrow()
       expect(() => JSON.parse(rawFields(bytes))).not.toThrow()

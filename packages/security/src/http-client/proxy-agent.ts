@@ -1,6 +1,7 @@
 /**
  * Selects the proxy for each request, and connects through the proxy libraries' agents. A request
- * whose proxy fails is never sent directly. Node 22.15 has no proxy support.
+ * whose proxy fails is never sent directly. Node's own proxy support has no rules for Java's
+ * properties.
  */
 import { EventEmitter, once } from 'node:events'
 import type { ClientRequest, Agent as NodeAgent } from 'node:http'

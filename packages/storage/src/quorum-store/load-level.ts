@@ -24,6 +24,6 @@ function advice(): string {
   if (process.platform === 'win32' && process.arch === 'arm64')
     return 'It has no binary for Windows on Arm: install the x64 build of Node.js, which Windows 11 emulates, and reinstall the package, or use WSL or Docker'
   if (process.platform === 'linux')
-    return 'On Arm, its Linux binaries need glibc: use node:24-slim instead of node:24-alpine'
+    return 'On Arm, its Linux binaries need glibc: use node:26-slim instead of node:26-alpine'
   return 'It has binaries for Linux, macOS and x64 Windows: on those, reinstall the package; elsewhere, use Docker'
 }

@@ -1,5 +1,5 @@
 /** Generates records together with their bytes, without using the encoder under test. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 
 const numeral = fc.oneof(
   fc.integer().map(String),

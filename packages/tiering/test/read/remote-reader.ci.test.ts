@@ -1,6 +1,6 @@
 import { freeBuffer } from '@trimaran/common'
 import { ObjectStoreError } from '@trimaran/common/object-store'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { BoundedMap } from '../../src/read/bounded-map.ts'
 import {
@@ -53,26 +53,21 @@ test('reads and time lookups match the log, with any gaps and cache size (S7)', 
     bounds: fc.tuple(fc.nat(), fc.nat()),
     timestampMs: fc.nat(31),
   })
-  const property = fc.asyncProperty(
-    input,
-    async ({ chunkSpecs, cacheBytes, bounds, timestampMs }) => {
-      const { chunks, records, endOffset } = buildLog(chunkSpecs)
-      const [startOffset, lastRemote] = bounds
-        .map(each => each % endOffset)
-        .toSorted((a, b) => a - b)
-      const fixture = new ReaderFixture({ cacheBytes })
-      const source = fixture.addPartition(chunks, { chunksPerSegment: 2, startOffset })
-      const retained = records.filter(({ position }) => position.offset >= startOffset)
-      const [offsets] = await fixture.finish(fixture.consume([source]))
-      expect(offsets).toEqual([...new Set(retained.map(({ baseOffset }) => baseOffset))])
-      const positions = retained.map(({ position }) => position)
-      const local = positions.filter(({ offset }) => offset > lastRemote)
-      for (const target of [timestampMs, 'largest']) {
-        const search = fixture.search(source, target, matchIn(local, target), lastRemote + 1)
-        expect(await fixture.finish(search)).toEqual(matchIn(positions, target))
-      }
-    },
-  )
+  const property = fc.property(input, async ({ chunkSpecs, cacheBytes, bounds, timestampMs }) => {
+    const { chunks, records, endOffset } = buildLog(chunkSpecs)
+    const [startOffset, lastRemote] = bounds.map(each => each % endOffset).toSorted((a, b) => a - b)
+    const fixture = new ReaderFixture({ cacheBytes })
+    const source = fixture.addPartition(chunks, { chunksPerSegment: 2, startOffset })
+    const retained = records.filter(({ position }) => position.offset >= startOffset)
+    const [offsets] = await fixture.finish(fixture.consume([source]))
+    expect(offsets).toEqual([...new Set(retained.map(({ baseOffset }) => baseOffset))])
+    const positions = retained.map(({ position }) => position)
+    const local = positions.filter(({ offset }) => offset > lastRemote)
+    for (const target of [timestampMs, 'largest']) {
+      const search = fixture.search(source, target, matchIn(local, target), lastRemote + 1)
+      expect(await fixture.finish(search)).toEqual(matchIn(positions, target))
+    }
+  })
   await fc.assert(property, { seed: 1, numRuns: 200 })
 })
 

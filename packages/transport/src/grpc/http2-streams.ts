@@ -1,6 +1,6 @@
 /**
  * Finds the HTTP/2 streams of gRPC calls, which grpc-js does not expose. Node publishes each new
- * stream on a diagnostics channel. Node 22.15 does not, so its links are slower.
+ * stream on a diagnostics channel.
  */
 import { subscribe, unsubscribe } from 'node:diagnostics_channel'
 import type { Http2Session, Http2Stream } from 'node:http2'

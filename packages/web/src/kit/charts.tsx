@@ -51,7 +51,10 @@ export function Sparkline({ values, tone = 'good' }: SparklineProps): VNode {
 }
 
 /** Tracks an element's width in pixels, so that an SVG can be drawn without stretching its text. */
-export function useWidth<E extends Element = HTMLDivElement>(): readonly [RefObject<E>, number] {
+export function useWidth<E extends Element = HTMLDivElement>(): readonly [
+  RefObject<E | null>,
+  number,
+] {
   const element = useRef<E>(null)
   const [width, setWidth] = useState(0)
   useLayoutEffect(() => {

@@ -96,7 +96,7 @@ function Heading<Row>({ column, sort, onSort }: HeadingProps<Row>): VNode {
     <th
       scope="col"
       class={classes(column.isNumber && 'num')}
-      style={{ width: column.width }}
+      style={{ width: column.width && `${column.width}px` }}
       title={column.hint}
       aria-sort={isSorted ? (sort.isDescending ? 'descending' : 'ascending') : undefined}
     >
@@ -127,7 +127,7 @@ function moveByKey(event: KeyboardEvent): void {
 const Spacer = ({ rows }: { readonly rows: number }): VNode | null =>
   rows <= 0 ? null : (
     <tr class="spacer" aria-hidden="true">
-      <td style={{ height: rows * rowPx }} />
+      <td style={{ height: `${rows * rowPx}px` }} />
     </tr>
   )
 

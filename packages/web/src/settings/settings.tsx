@@ -109,7 +109,7 @@ function Change({ of, name, row, onDone, onClose }: ChangeProps): VNode {
       )}
       <Field label="Value" hint={!isRemoved && humanReadableValue(key, value)}>
         <input
-          type={row?.isSecret || /password/.test(key) ? 'password' : 'text'}
+          {...(row?.isSecret || /password/.test(key) ? { type: 'password' } : { type: 'text' })}
           autocomplete="off"
           spellcheck={false}
           disabled={isRemoved}

@@ -3,8 +3,8 @@ import { must } from '@trimaran/common'
 import { apis, encodeBatch, forEachBatch, updateCrc } from '@trimaran/protocol'
 import { buildFrame, checkErrorCode, type Script } from './wire.ts'
 
-const produceVersion = 9
-const commitVersion = 8
+export const produceVersion = 9
+export const commitVersion = 8
 const fetchVersion = 12
 const baseSequencePosition = 53
 /** The tagged fields of the partition, the topic and the request follow the last batch. */

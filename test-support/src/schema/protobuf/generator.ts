@@ -1,5 +1,5 @@
 /** Generates valid schemas that import `library`, and mutations of schemas. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 
 const integerTypes = ['int', 'uint', 'sint', 'fixed', 'sfixed'].flatMap(t => [`${t}32`, `${t}64`])
 const hexEscapes = bytes => `"${Buffer.from(bytes).toString('hex').replace(/../g, '\\x$&')}"`

@@ -55,6 +55,7 @@ interface LeaseInfo {
  * A proxy for a cluster leased from the host process, which runs the clusters of a test run. Its
  * clients run in this process and connect to the brokers directly.
  */
+// oxlint-disable-next-line typescript/no-unsafe-declaration-merging -- see the interface above
 export class RemoteCluster implements TestCluster {
   readonly clusterId: string
   readonly unawaited = new UnawaitedAssertions()
