@@ -30,13 +30,13 @@ static int before_read(int fd) {
   return EIO;
 }
 
-static int triggers(const char *variable, int fd) {
+static bool triggers(const char *variable, int fd) {
   char directory[PATH_MAX] = "", file[PATH_MAX] = "", descriptor[32];
-  if (readlink(getenv(variable), directory, PATH_MAX - 1) < 0) return 0;
+  if (readlink(getenv(variable), directory, PATH_MAX - 1) < 0) return false;
   snprintf(descriptor, sizeof descriptor, "/proc/self/fd/%d", fd);
-  if (readlink(descriptor, file, PATH_MAX - 1) < 0 || strstr(file, directory) != file) return 0;
+  if (readlink(descriptor, file, PATH_MAX - 1) < 0 || strstr(file, directory) != file) return false;
   record_trigger();
-  return 1;
+  return true;
 }
 
 static int before_write(int fd) {
@@ -46,7 +46,7 @@ static int before_write(int fd) {
 }
 
 #define FORWARD(check, function, ...)                  \
-  static __typeof__(function) *original;               \
+  static typeof(function) *original;                   \
   if (!original) original = dlsym(RTLD_NEXT, __func__); \
   int saved = errno, failure = check(fd);              \
   errno = failure ? failure : saved;                   \

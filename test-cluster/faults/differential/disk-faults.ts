@@ -5,6 +5,6 @@ import { runOk } from '../../support/run.ts'
 export async function buildDiskFaults(directory: string): Promise<string> {
   const library = join(directory, 'disk-faults.so')
   const source = join(import.meta.dirname, 'disk-faults.c')
-  await runOk('cc', ['-shared', '-fPIC', '-o', library, source, '-ldl'])
+  await runOk('cc', ['-std=c23', '-shared', '-fPIC', '-o', library, source, '-ldl'])
   return library
 }
