@@ -17,13 +17,9 @@ const directory = mkdtempSync(join(tmpdir(), 'trimaran-results-'))
 const setting = await startSetting(directory)
 const quick = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-Dlog4j2.level=OFF']
 const source = join(import.meta.dirname, 'Tools.java')
-const java = spawn(
-  'java',
-  [...quick, '-Djava.security.manager=allow', '-cp', `${jars}/*`, source],
-  {
-    stdio: ['pipe', 'pipe', 'inherit'],
-  },
-)
+const java = spawn('java', [...quick, '-cp', `${jars}/*`, source], {
+  stdio: ['pipe', 'pipe', 'inherit'],
+})
 const replies = createInterface(java.stdout)[Symbol.asyncIterator]()
 
 async function request(tool: Tool, action: Tool['actions'][number], question: string) {
