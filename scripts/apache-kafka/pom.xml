@@ -7,7 +7,7 @@
   <version>1</version>
   <packaging>pom</packaging>
   <properties>
-    <log4j.version>2.24.3</log4j.version>
+    <log4j.version>2.26.1</log4j.version>
     <!-- Releases before 4.0 bring an SLF4J binding for Log4j 1, which would compete with ours. -->
     <excludeArtifactIds>slf4j-log4j12,slf4j-reload4j</excludeArtifactIds>
   </properties>
