@@ -12,6 +12,12 @@ import type { Framework, Language } from './frameworks.ts'
 const cacheHome = process.env['XDG_CACHE_HOME'] || join(homedir(), '.cache')
 const timeoutMs = 600_000
 const hint = 'the frameworks of that language are not tested'
+const pythonHint = 'the Python frameworks need python3.11'
+/**
+ * Arguments of `env`. The releases with known bugs depend on libraries that have no wheels for the
+ * project's Python version. The variable makes pyenv ignore `.python-version`.
+ */
+const python311 = ['PYENV_VERSION=3.11', 'python3.11']
 
 interface Toolchain {
   readonly isInstalled: () => boolean
@@ -29,16 +35,16 @@ const toolchains: Record<Language, Toolchain> = {
       await copyJars(join(cwd, 'pom.xml'), join(cwd, 'lib'), { 'framework.version': version })
       const sources = readdirSync(cwd).filter(name => name.endsWith('.java'))
       if (sources.length === 0) return
-      const options = ['--release', '17', '-proc:none', '-cp', 'lib/*', '-d', 'classes']
+      const options = ['--release', '25', '-proc:none', '-cp', 'lib/*', '-d', 'classes']
       await runOk('javac', [...options, ...sources], { cwd, timeoutMs })
     },
     runtime: ['java', ...smallJvm.split(' '), '-cp', 'classes:lib/*'],
   },
   Python: {
-    isInstalled: () => installed('python3', ['-m', 'venv', '--help'], hint),
-    identify: ['python3', '-c', 'import sys; print(sys.prefix, sys.version)'],
+    isInstalled: () => installed('env', [...python311, '-m', 'venv', '--help'], pythonHint),
+    identify: ['env', ...python311, '-c', 'import sys; print(sys.prefix, sys.version)'],
     async build(cwd, _version, packages) {
-      await runOk('python3', ['-m', 'venv', 'venv'], { cwd, timeoutMs })
+      await runOk('env', [...python311, '-m', 'venv', 'venv'], { cwd, timeoutMs })
       const install = ['-m', 'pip', 'install', '--quiet', '--disable-pip-version-check']
       await runOk(join(cwd, 'venv/bin/python'), [...install, ...packages], { timeoutMs })
     },
