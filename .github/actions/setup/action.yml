@@ -10,11 +10,18 @@ runs:
     - uses: actions/setup-java@v5
       with:
         distribution: temurin
-        java-version: 21
+        java-version: 25
     - uses: actions/setup-go@v6
       with:
-        go-version: stable
+        go-version: '1.27'
         cache-dependency-path: test-cluster/**/go.sum
+    # The framework tests need 3.11. The last version that is set up becomes `python3`.
+    - uses: actions/setup-python@v6
+      with:
+        python-version: '3.11'
+    - uses: actions/setup-python@v6
+      with:
+        python-version-file: .python-version
     - uses: azure/setup-helm@v4
       with:
         version: v4.2.0
@@ -36,7 +43,7 @@ runs:
         path: ~/.cache/trimaran/releases
         key: ${{ steps.releases.outputs.prefix }}${{ github.sha }}
         restore-keys: ${{ steps.releases.outputs.prefix }}
-    # The runner image already has Chromium, Docker, Maven, Python and a C compiler.
+    # The runner image already has Chromium, Docker, Maven and a C compiler.
     - name: Install packages
       shell: bash
       run: |
