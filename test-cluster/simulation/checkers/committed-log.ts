@@ -270,6 +270,8 @@ export class Mirror {
   isOpened = false
   /** An operator has deleted this replica's segments below this offset. */
   erasedBelow: Offset = 0
+  /** Set if the replica was rebuilt from a leader whose segments were deleted below this offset. */
+  inheritedErasedEnd: Offset | null = null
   /** True if records are missing in the middle of the log. */
   hasGaps = false
   /** The mirror's contents before `forget`, kept until the next check has reread the log. */

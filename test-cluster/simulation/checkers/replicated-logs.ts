@@ -106,8 +106,7 @@ export class ReplicatedLogs {
       const isRefetching =
         replica.log.logStartOffset < mirror.start &&
         (mirror.start <= Math.max(mirror.erasedBelow, mirror.log.disabledTieredEnd) ||
-          // A replica that was rebuilt from a leader with an erased prefix lacks it too.
-          mirror.log.erasedPrefixEnds.has(mirror.start) ||
+          mirror.start === mirror.inheritedErasedEnd ||
           isReplacingUnverifiedLog(mirror, node, replica))
       if (mirror.incarnation !== incarnation || isRefetching) this.#restarted(mirror, node, replica)
       this.#update(mirror, node, replica)
@@ -192,6 +191,7 @@ export class ReplicatedLogs {
     // The replica was fully truncated and restarts after the records that the others deleted.
     mirror.batches = []
     mirror.end = mirror.start
+    if (mirror.log.erasedPrefixEnds.has(mirror.start)) mirror.inheritedErasedEnd = mirror.start
     this.changed.add(mirror.log)
   }
 
