@@ -119,7 +119,6 @@ export async function bundleCode(directory: string): Promise<readonly OutputChun
     ],
     treeshake: { moduleSideEffects },
     transform: {
-      // Not every supported Node version has `using`.
       target: 'node26',
       // LevelDB's loader resolves its binaries relative to its module.
       define: { __dirname: 'import.meta.dirname' },

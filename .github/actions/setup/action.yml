@@ -43,13 +43,14 @@ runs:
         path: ~/.cache/trimaran/releases
         key: ${{ steps.releases.outputs.prefix }}${{ github.sha }}
         restore-keys: ${{ steps.releases.outputs.prefix }}
-    # The runner image already has Chromium, Docker, Maven and a C compiler.
+    # The runner image already has Chromium, Docker, Maven and GCC 14, the first with `-std=c23`.
     - name: Install packages
       shell: bash
       run: |
         sudo apt-get update -qq
         sudo apt-get install -y -qq --no-install-recommends \
           kcat nftables fonts-inter fonts-jetbrains-mono wine wine64 binutils procps
+        sudo update-alternatives --install /usr/bin/cc cc /usr/bin/gcc-14 100
         go install github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
     # The full-disk tests mount a tmpfs, and the fault comparison creates private networks.
     - name: Allow unprivileged user namespaces

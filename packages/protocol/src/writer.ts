@@ -2,8 +2,8 @@ import { assert, AssertionError, isBytes, requireBytes, type ResponsePart } from
 import { setInt16, setInt32, setInt64 } from './big-endian.ts'
 
 /**
- * Most requests and responses without records fit in this size, which is allocated from Node's 8
- * KiB buffer pool.
+ * Most requests and responses without records fit in this size, which is allocated from Node's
+ * buffer pool.
  */
 const firstChunkBytesDefault = 512
 /**

@@ -4,8 +4,9 @@
 const neededMajor = 26
 const { node, bun, deno } = process.versions
 
-// Bun and Deno report whichever Node version they imitate.
-exports.isSupported = Number.parseInt(node, 10) >= neededMajor || (bun ?? deno) !== undefined
+// Bun and Deno report whichever Node version they imitate, and the tested ones may report 24.
+const isOtherRuntime = bun !== undefined || deno !== undefined
+exports.isSupported = Number.parseInt(node, 10) >= (isOtherRuntime ? 24 : neededMajor)
 exports.advice = `trimaran needs Node.js ${neededMajor} or newer, and this is ${node}. Install it from https://nodejs.org, or with your version manager.`
 exports.demand = () => {
   if (exports.isSupported) return

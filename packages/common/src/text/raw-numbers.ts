@@ -11,7 +11,7 @@ export interface RawNumber {
   readonly rawJSON: string
 }
 
-/** Available since Node 21, but missing from TypeScript's library types. */
+/** The console's code is compiled with library types that lack these. */
 const sourceJson = JSON as unknown as {
   rawJSON(text: string): RawNumber
   isRawJSON(value: unknown): value is RawNumber

@@ -157,7 +157,8 @@ function spawnCommand(id: string, { command, env, cwd }: Invocation): ChildProce
 const spawnFailure = (error: unknown): Exit => ({
   code: null,
   signal: null,
-  spawnError: errorCodeOf(error) ?? String(error),
+  // The code of a rejected argument does not say which one is wrong.
+  spawnError: (error instanceof TypeError ? undefined : errorCodeOf(error)) ?? String(error),
 })
 
 /**
