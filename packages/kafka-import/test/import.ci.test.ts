@@ -83,8 +83,8 @@ test('partitions are spread over the targets with their checkpoints, and the sou
   expect(fs.statSync(join(target, 'orders-0', firstSegment)).mode & 0o777).toBe(0o600)
   expect(fs.readdirSync(join(target, 'orders-0'))).toEqual([firstSegment, 'partition.metadata'])
   expect(fs.readdirSync(join(second, 'prices-0'))).toContain(`${firstSegment}.swap`)
-  expect(read(target, 'log-start-offset-checkpoint')).toMatch(/^0\n2\norders 0 2\n__trimaran_/)
-  expect(read(second, 'log-start-offset-checkpoint')).toMatch(/^0\n2\nprices 0 1\n__trimaran_/)
+  expect(read(target, 'log-start-offset-checkpoint')).toMatch(/^0\n2\norders 0 2\n@trimaran_/)
+  expect(read(second, 'log-start-offset-checkpoint')).toMatch(/^0\n2\nprices 0 1\n@trimaran_/)
   expect(read(second, '.kafka_cleanshutdown')).toBe(read(a, '.kafka_cleanshutdown'))
   expect(claim()).toMatchObject({
     clusterId: kafka.clusterId,
