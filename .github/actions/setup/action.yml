@@ -36,7 +36,7 @@ runs:
       shell: bash
       env:
         JOB: ${{ github.workflow }}-${{ strategy.job-index }}
-        INPUTS: ${{ hashFiles('pnpm-lock.yaml', 'test-cluster/release/upgrade/release.ts') }}
+        INPUTS: ${{ hashFiles('pnpm-workspace.yaml', 'test-cluster/release/upgrade/release.ts') }}
       run: echo "prefix=releases-$JOB-$INPUTS-" >>"$GITHUB_OUTPUT"
     - uses: actions/cache@v4
       with:

@@ -3,6 +3,7 @@ import { createHash } from 'node:crypto'
 import * as fs from 'node:fs'
 import { homedir, tmpdir } from 'node:os'
 import { join } from 'node:path'
+import manifest from '../../../package.json' with { type: 'json' }
 import { cachedDirectory } from '../../support/cached-directory.ts'
 import { isolatedEnvironment, runOk } from '../../support/run.ts'
 
@@ -26,12 +27,13 @@ export function hasRelease(commit: string): boolean {
 
 /**
  * Installs a release in `directory`/release, and returns the file that Node runs as its `trimaran`
- * command. Libraries and build tools come from this workspace.
+ * command. It is built with its own locked dependencies. Native codecs come from this workspace.
  */
 export async function extractRelease(commit: string, directory: string): Promise<string> {
   const release = join(directory, 'release')
   if (!hasGitObject(`${commit}:scripts/package/main.ts`)) {
     await extract(commit, release, ['package.json', 'packages'])
+    linkLibraries(release)
     return linkSources(release)
   }
   if (hasGitObject(`${commit}:generated/main.js`)) {
@@ -39,18 +41,17 @@ export async function extractRelease(commit: string, directory: string): Promise
   } else {
     const built = await cachedDirectory(cachePathOf(commit), output => build(commit, output))
     copy(built, release)
-    linkLibraries(release)
   }
+  linkLibraries(release)
   return join(release, 'generated/main.js')
 }
 
 const copy = (from: string, to: string): void =>
   fs.cpSync(from, to, { recursive: true, verbatimSymlinks: true })
 
-/** A build also depends on the workspace's libraries, on Node and on the steps in this file. */
+/** A build also depends on Node and on the steps in this file. */
 function cachePathOf(commit: string): string {
   const inputs = createHash('sha256')
-    .update(fs.readFileSync(join(root, 'pnpm-lock.yaml')))
     .update(fs.readFileSync(import.meta.filename))
     .update(`${process.version} ${process.platform} ${process.arch}`)
   return join(cache, `${commit}-${inputs.digest('hex').slice(0, 12)}`)
@@ -62,7 +63,6 @@ async function extract(commit: string, cwd: string, paths: readonly string[]): P
   await runOk('git', ['-C', root, 'archive', '--output', archive, commit, ...paths])
   await runOk('tar', ['-xf', archive], { cwd })
   fs.rmSync(archive)
-  linkLibraries(cwd)
 }
 
 /** Workspace packages are left out, so that a release cannot pick up today's sources. */
@@ -86,6 +86,9 @@ async function build(commit: string, output: string): Promise<void> {
     // The compiler is written in Go, and by default spends much of its time on garbage collection.
     const env = isolatedEnvironment({ GOGC: '400', GOMEMLIMIT: '1GiB' })
     const options = { cwd, env, timeoutMs: buildTimeoutMs }
+    const pnpm = ['exec', '--yes', `--package=pnpm@${manifest.config.pnpm}`, '--', 'pnpm']
+    const install = ['install', '--frozen-lockfile', '--ignore-scripts', '--filter', '.']
+    await runOk('npm', [...pnpm, ...install], options)
     await runOk(process.execPath, ['scripts/package/main.ts'], options)
     for (const name of ['package.json', 'generated']) copy(join(cwd, name), join(output, name))
   } finally {
