@@ -1,13 +1,16 @@
 # One Trimaran node, as a drop-in replacement for apache/kafka, bitnami/kafka, confluentinc/cp-kafka
 # or wurstmeister/kafka. It supports their variables, files and volumes (docs/deploy/migration.md).
 # Build from the repository's root: docker build -f deploy/Dockerfile -t trimaran .
-FROM node:26-bookworm-slim AS system
+FROM node:26-bookworm-slim AS base
 
 # Existing compose files call nc, curl, ps, netstat or route in health checks and HOSTNAME_COMMAND.
-# Node package managers and documentation are removed, except for licenses.
+# Node.js needs libatomic1.
 RUN apt-get update \
-    && apt-get install -y --no-install-recommends curl net-tools netcat-openbsd procps \
-    && apt-get clean \
+    && apt-get install -y --no-install-recommends curl libatomic1 net-tools netcat-openbsd procps
+
+FROM base AS system
+# Node package managers and documentation are removed, except for licenses.
+RUN apt-get clean \
     && rm -rf /usr/local/lib/node_modules /usr/local/include /usr/local/share/man /opt/yarn* \
       /usr/local/bin/npm /usr/local/bin/npx /usr/local/bin/yarn* /usr/local/bin/corepack /usr/local/bin/nodejs \
       /usr/share/info /usr/share/locale /usr/share/man /usr/share/lintian \
@@ -21,7 +24,7 @@ RUN apt-get update \
       do install --directory --owner trimaran --group trimaran --mode 777 "$directory"; done
 
 # Copy the manifests first, so that source changes do not invalidate the dependency layer.
-FROM node:26-bookworm-slim AS manifest
+FROM base AS manifest
 WORKDIR /opt/trimaran
 COPY package.json pnpm-workspace.yaml pnpm-lock.yaml ./
 RUN npm install --global "pnpm@$(node -p 'require("./package.json").config.pnpm')"

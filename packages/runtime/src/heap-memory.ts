@@ -128,7 +128,7 @@ export function releaseMemoryWhenIdle(random: Random): void {
     const isIdle = (spent.user + spent.system) / 1_000 <= periodMs * idleCpuShare
     allowYoungGenerationGrowth(hasLargeMemoryLimit && !isIdle)
     idleChecks = isIdle ? idleChecks + 1 : 0
-    if (!isIdle) busyChecks++
+    if (!isIdle && ++busyChecks === busyChecksMin) setMemoryReducer(false)
     // Startup alone can make the first check a busy one.
     const isWarmingUp = !isIdle && busyChecks > 1 && busyChecks <= busyChecksMin
     if (isWarmingUp && hasLargeMemoryLimit) raiseMallocTrimThreshold()
@@ -138,6 +138,7 @@ export function releaseMemoryWhenIdle(random: Random): void {
     if (busyChecks >= busyChecksMin) {
       if (idleChecks < idleChecksWhenWarmMin) return
       busyChecks = 0
+      setMemoryReducer(true)
     }
     // One idle check is enough for the first collection, which frees the garbage from startup.
     if (idleChecks < (heapBytesAfterGc === 0 ? 1 : idleChecksMin)) return
@@ -159,6 +160,14 @@ export function releaseMemoryWhenIdle(random: Random): void {
  */
 function raiseMallocTrimThreshold(): void {
   freeBuffer(markOwned(Buffer.allocUnsafeSlow(16 * 1024 * 1024)))
+}
+
+/**
+ * Enables or disables V8's own collections in a heap that has been idle for 30 s, which also
+ * deoptimize code. V8 reads `--memory-reducer` only at startup, but this limit each time.
+ */
+function setMemoryReducer(isAllowed: boolean): void {
+  setFlagsFromString(`--memory-reducer-gc-count=${isAllowed ? 2 : 0}`)
 }
 
 /** Runs a full GC. With `last-resort`, empty pages are also returned to the operating system. */

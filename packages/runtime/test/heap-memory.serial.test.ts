@@ -79,7 +79,7 @@ test(
  * Runs a script with V8 natives syntax and the module under test as `memory`, and returns its
  * output.
  */
-async function printedBy(script: string): Promise<string> {
+async function printedBy(script: string, v8Flags: string[] = []): Promise<string> {
   const prelude = `
     import { setImmediate as turn, setTimeout as sleep } from 'node:timers/promises'
     import * as memory from '${new URL('../src/heap-memory.ts', import.meta.url).href}'
@@ -90,6 +90,7 @@ async function printedBy(script: string): Promise<string> {
   const flags = ['--allow-natives-syntax', '--no-concurrent-recompilation', '--input-type=module']
   const { stdout } = await promisify(execFile)(process.execPath, [
     ...flags,
+    ...v8Flags,
     '--eval',
     prelude + script,
   ])
@@ -139,18 +140,12 @@ test.concurrent(
   async ({ expect }) => {
     // The script triggers each check and fakes its CPU usage, so that machine speed does not
     // matter.
-    const printed = await printedBy(`
+    const printed = await printedBy(
+      `
     let look, spent
     globalThis.setInterval = callback => { look = callback; return { unref() {} } }
     process.cpuUsage = () => ({ user: spent, system: 0 })
     const looks = async (count, user) => { for (spent = user; count-- > 0; await turn()) look() }
-    const { constants, PerformanceObserver } = await import('node:perf_hooks')
-    const untilV8Collects = () => new Promise(done => {
-      const alive = setTimeout(() => {}, 25_000)
-      new PerformanceObserver(list => {
-        if (list.getEntries().some(({ detail }) => detail.kind === constants.NODE_PERFORMANCE_GC_MAJOR)) done(clearTimeout(alive))
-      }).observe({ entryTypes: ['gc'] })
-    })
     globalThis.kept = Array.from({ length: 400_000 }, (_, at) => ({ at }))
     // After a collection that finds the heap grown, V8 plans one of its own for an idle time.
     await memory.collectGarbage('regular')
@@ -158,12 +153,14 @@ test.concurrent(
     for (let at = 0; !isOptimized(); at++) handle(at)
     await looks(5, 1_000_000)
     await looks(100, 0)
-    await untilV8Collects()
+    await sleep(5_000)
     const afterPause = isOptimized()
     await looks(20, 0)
     await sleep(500)
     console.log(String([afterPause, isOptimized()]))
-  `)
+  `,
+      ['--gc-memory-reducer-start-delay-ms=1500', '--memory-reducer-delay-ms=1500'],
+    )
     expect(printed).toBe('true,false')
   },
 )

@@ -55,7 +55,9 @@ function noteBlockingCalls(): { readonly calls: string[]; readonly end: () => vo
   for (const name of names) {
     const call = Reflect.get(real, name) as (...args: unknown[]) => unknown
     Reflect.set(fs, name, (...args: unknown[]) => {
-      calls.push(`${name} ${String(args[0])}`)
+      // The listener writes small responses to its sockets, which are non-blocking.
+      const isSocketWrite = name === 'writeSync' && real.fstatSync(args[0]).isSocket()
+      if (!isSocketWrite) calls.push(`${name} ${String(args[0])}`)
       return call(...args)
     })
   }
