@@ -5,6 +5,8 @@ import {
   type Offset,
   type TopicId,
 } from '@trimaran/common'
+import type { Image } from '@trimaran/metadata'
+import { effectiveMinIsr } from '@trimaran/metadata/min-isr'
 import { batchSizeBytes, type DecodedRecord, readBatchHeader } from '@trimaran/protocol'
 import type { NodeView, ReplicaView } from './cluster-view.ts'
 import { CommittedLog, type LogWatch, Mirror, noIncarnation } from './committed-log.ts'
@@ -43,10 +45,16 @@ export class ReplicatedLogs {
   readonly #mirrorOfReplica = new WeakMap<ReplicaView, Mirror>()
   readonly #readValue: (record: DecodedRecord) => number
   readonly #compacts: boolean
+  readonly #minIsr: (image: Image, topicName: string) => number
   readonly #compactedTopics = new Set<TopicId>()
 
   /** `compacts` is true if cleaners run in this cluster. */
-  constructor(readValue: (record: DecodedRecord) => number, compacts: boolean) {
+  constructor(
+    readValue: (record: DecodedRecord) => number,
+    compacts: boolean,
+    minIsr: (image: Image, topicName: string) => number,
+  ) {
+    this.#minIsr = minIsr
     this.#readValue = readValue
     this.#compacts = compacts
   }
@@ -127,7 +135,7 @@ export class ReplicatedLogs {
       highWatermark > log.end &&
       highWatermark <= mirror.end &&
       logStartOffset > Math.min(log.end, log.mayBeginAt)
-    if (isCommittedFirst && replica.failure === null) this.#moved(mirror, replica)
+    if (isCommittedFirst && replica.failure === null) this.#moved(mirror, node, replica)
     if (logStartOffset !== mirror.start) this.#begins(mirror, node, replica)
     const isSame = logEndOffset === mirror.end && highWatermark === mirror.highWatermark
     if (isSame && !mirror.isCleaned && mirror.unwritten.length === 0) return
@@ -144,7 +152,7 @@ export class ReplicatedLogs {
     this.#noteWritten(mirror, replica)
     if (mirror.before !== null) noteExpired(mirror, mirror.before, node)
     mirror.before = null
-    if (highWatermark !== mirror.highWatermark) this.#moved(mirror, replica)
+    if (highWatermark !== mirror.highWatermark) this.#moved(mirror, node, replica)
   }
 
   #noteWritten(mirror: Mirror, { log: { writtenEndOffset } }: ReplicaView): void {
@@ -276,7 +284,15 @@ export class ReplicatedLogs {
     }
   }
 
-  #moved(mirror: Mirror, replica: ReplicaView): void {
+  /** A leader applies a lowered minimum with its new ISR, one step before the replica's config. */
+  #requiredIsrSize({ image }: NodeView, replica: ReplicaView): number {
+    const partition = image.topicsById.get(replica.topicId)?.partitions[replica.partition]
+    if (partition === undefined) return replica.effectiveMinIsr
+    const latest = effectiveMinIsr(this.#minIsr(image, replica.topicName), partition)
+    return Math.min(replica.effectiveMinIsr, latest)
+  }
+
+  #moved(mirror: Mirror, node: NodeView, replica: ReplicaView): void {
     const { highWatermark } = replica
     // A leader may commit and resign within one event.
     const leading =
@@ -288,7 +304,7 @@ export class ReplicatedLogs {
           'P5',
           `follower ${mirror.nodeId} has ${log.name} committed to ${highWatermark}, beyond ${log.end}`,
         )
-      } else if (leading.isrState.isr.size < replica.effectiveMinIsr) {
+      } else if (leading.isrState.isr.size < this.#requiredIsrSize(node, replica)) {
         violated(
           'P5',
           `leader ${mirror.nodeId} commits ${log.name} to ${highWatermark} with too few in-sync replicas`,

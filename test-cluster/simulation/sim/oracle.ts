@@ -1,6 +1,6 @@
 import type { ClusterEvent, NodeId } from '@trimaran/common'
 import { metadataOffsetOf } from '@trimaran/journal/file-format'
-import { emptyImage, effectiveTopicConfig } from '@trimaran/metadata'
+import { emptyImage, effectiveTopicConfig, type Image } from '@trimaran/metadata'
 import { GroupChecker, type GroupWatch } from '../checkers/groups/group-checker.ts'
 import type { HealthyFollowers } from '../checkers/healthy-followers.ts'
 import { Histories } from '../checkers/histories.ts'
@@ -96,7 +96,9 @@ export class Oracle {
     const compacts = swarm.compaction !== null
     this.#properties = properties
     this.#compacts = compacts
-    this.logs = new ReplicatedLogs(parseRecordNumber, compacts)
+    const minIsr = (image: Image, topicName: string): number =>
+      effectiveTopicConfig(image, properties, topicName).minInsyncReplicas
+    this.logs = new ReplicatedLogs(parseRecordNumber, compacts, minIsr)
     const leases = new LeaderLeases(properties, () => world.nowMs)
     this.clients = new ClientResponseChecker(this.logs, leases, () => ({
       image: this.#isReplaced ? emptyImage : this.metadata.latest,
@@ -127,10 +129,7 @@ export class Oracle {
     this.#nodes = nodes
     this.#healthyFollowers = createHealthyFollowers(swarm, nodes, options.network)
     this.quorum = new QuorumProperties({ fetchTimeoutMs, nowMs: () => world.nowMs })
-    this.metadata = new MetadataChecker(
-      emptyImage,
-      (image, topic) => effectiveTopicConfig(image, properties, topic.name).minInsyncReplicas,
-    )
+    this.metadata = new MetadataChecker(emptyImage, (image, topic) => minIsr(image, topic.name))
     if (options.tier === undefined) return
     const { store, mark } = options.tier
     const tier = new TierChecker({
