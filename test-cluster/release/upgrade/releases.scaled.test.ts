@@ -1,5 +1,5 @@
 /** Builds each release from git, and checks the current code against its data. */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
@@ -9,6 +9,7 @@ import { allocatePorts } from '@trimaran/test-support/ports'
 import { cliMain, runOk } from '../../support/run.ts'
 import { isCiTier } from '../../support/tier.ts'
 import { hasRelease, extractRelease } from './release.ts'
+import { checkStoredCluster, storedClustersOf, storedOptions } from './stored-clusters.ts'
 
 const releases = [
   { commit: 'b024fc8', hasGroups: false, hasUsers: false },
@@ -20,7 +21,7 @@ const releases = [
   { commit: '0a70170', hasGroups: true, hasUsers: true },
 ]
 const fixtures = process.env['TRIMARAN_RELEASED']
-/** CI builds no release here if it has the stored clusters below, which cover their data. */
+/** CI builds no release here if it has the stored clusters, which cover their data. */
 const builtReleases = isCiTier && fixtures ? [] : releases
 const shutdowns = ['a clean shutdown', 'SIGKILL']
 
@@ -117,14 +118,11 @@ describe.for(builtReleases)('release $commit', release => {
   })
 })
 
-const storedClusters = releases.flatMap(({ commit }) => [commit, `${commit}-killed`])
-const storedOptions = { timeout, tags: 'needs-release-fixtures' }
-test.for(storedClusters)('the stored cluster %s opens intact', storedOptions, async name => {
-  const cwd = mkdtempSync(join(tmpdir(), 'trimaran-release-'))
-  onTestFinished(() => rmSync(cwd, { recursive: true }))
-  mkdirSync(join(cwd, 'node_modules/.bin'), { recursive: true })
-  const launcher = `#!/bin/sh\nexec '${process.execPath}' '${cliMain}' "$@"\n`
-  writeFileSync(join(cwd, 'node_modules/.bin/trimaran'), launcher, { mode: 0o755 })
-  const { stdout } = await runOk(join(fixtures, 'check'), [name], { cwd, timeoutMs: timeout })
-  expect(stdout).toContain(`${name} opened whole`)
-})
+// stored-clusters.serial.test.ts has the later releases.
+test.for(storedClustersOf(['b024fc8', 'b01e947', '565b1ec']))(
+  'the stored cluster %s opens intact',
+  storedOptions,
+  async name => {
+    expect(await checkStoredCluster(name)).toContain(`${name} opened whole`)
+  },
+)

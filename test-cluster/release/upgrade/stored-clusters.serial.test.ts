@@ -1,0 +1,14 @@
+/**
+ * The checks of these releases also fail on any stray directory. An overloaded machine sometimes
+ * causes one (see the known issues), so they run alone.
+ */
+import { expect, test } from 'vitest'
+import { checkStoredCluster, storedClustersOf, storedOptions } from './stored-clusters.ts'
+
+test.for(storedClustersOf(['62c014b', 'dce781a', '86d13bf', '0a70170']))(
+  'the stored cluster %s opens intact',
+  storedOptions,
+  async name => {
+    expect(await checkStoredCluster(name)).toContain(`${name} opened whole`)
+  },
+)
