@@ -120,12 +120,13 @@ const quietProcess = `
 // Retried because idle detection depends on wall-clock timing.
 test.concurrent(
   'an idle process releases unused heap memory',
-  { timeout: 30_000, retry: 1 },
+  { timeout: 55_000, retry: 1 },
   async ({ expect }) => {
     const { stdout } = await promisify(execFile)(
       process.execPath,
       ['--input-type=module', '--eval', quietProcess],
-      { timeout: 25_000 },
+      // Sometimes only V8's own collection, after 30 s, returns the pages.
+      { timeout: 50_000 },
     )
     const [before = 0, after = 0] = stdout.trim().split(' ').map(Number)
     expect(before).toBeGreaterThan(20_000_000)
