@@ -23,10 +23,15 @@ export interface Cluster {
   stop(): Promise<void>
 }
 
-export const sharedSettings: Settings = {
+/** The only settings of a node that otherwise has its defaults. */
+export const harnessSettings: Settings = {
   'group.initial.rebalance.delay.ms': '0',
   // Free the disk space and page cache of a round's topic before the next round.
   'log.segment.delete.delay.ms': '100',
+}
+
+export const sharedSettings: Settings = {
+  ...harnessSettings,
   // Kafka's default. Without it, only Trimaran would sync, because the nodes share a machine.
   'log.flush.interval.messages': '9223372036854775807',
 }
@@ -34,8 +39,9 @@ export const sharedSettings: Settings = {
 export class TrimaranCluster extends CliCluster implements Cluster {
   readonly #security: ClientSecurity | undefined
 
-  constructor(options: CliClusterOptions, security?: ClientSecurity) {
-    super({ ...options, settings: { ...sharedSettings, ...options.settings } })
+  constructor(options: CliClusterOptions & { isSynced?: boolean }, security?: ClientSecurity) {
+    const settings = options.isSynced === true ? harnessSettings : sharedSettings
+    super({ ...options, settings: { ...settings, ...options.settings } })
     this.#security = security
   }
 

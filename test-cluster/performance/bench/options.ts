@@ -12,11 +12,12 @@ export const usage = `Builds the package and benchmarks it over the Kafka protoc
   npm run bench -- [options]
 
   --only NAME,…        Run these workloads. The default is all except those marked *.
-                       bystander, replicated-bystander and large-bystander select all their jobs.
+                       per-core, bystander, replicated-bystander and large-bystander each select
+                       all workloads whose names start with them.
   --kafka              Compare with Apache Kafka. Requires Java, and Maven, KAFKA_HOME or
                        TRIMARAN_APACHE_KAFKA.
   --release COMMIT|DIR Compare with the build of a commit, which is cached, or of a checkout.
-                       Some workloads measure it only if they are named in --only.
+                       Without --only, this applies to startup, failover, memory and bystander.
   --rounds N,NAME=N,…  Set the number of rounds for all workloads, or for one. N alone does not
                        apply to long-produce.
   --smoke              Run one short round without a warm-up, to test the setup.
@@ -35,7 +36,7 @@ export const usage = `Builds the package and benchmarks it over the Kafka protoc
   --registry           Run the benchmark of the schema registry instead.
   --scrub              Run the benchmark of the scrubber and trimaran verify instead.
   --network            Run the benchmark of slow and faulty links instead; see --network --help.
-  --per-core           Measure the work of a broker on one core instead; see --per-core --help.
+  --per-core           Run the per-core loads with other settings; see --per-core --help.
   --tiering            Run the benchmark of tiered storage instead; see --tiering --help.
   --bulk               Measure the CPU time of bulk commands instead; see --bulk --help.
   --ratios             Run the scalability benchmark instead; see --ratios --help.

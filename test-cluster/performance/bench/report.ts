@@ -13,9 +13,9 @@ import {
   medianOf,
 } from './figures.ts'
 import { sum } from './processes.ts'
-import type { Conditions, Results, Sample, Side, WorkloadResult } from './results.ts'
+import type { Conditions, Results, Sample, SideOrFloor as Side, WorkloadResult } from './results.ts'
 import { roundsMin, type Workload } from './runner.ts'
-import { optionalTargets, selectTargets } from './targets.ts'
+import { targets as allTargets } from './targets.ts'
 import { workloads } from './workloads.ts'
 
 type Metric = keyof Sample
@@ -23,19 +23,13 @@ type Result = WorkloadResult | undefined
 type Table = readonly (readonly string[])[]
 
 const published = workloads.filter(({ isOptional }) => isOptional !== true)
-const withoutBystander = published.filter(({ suite }) => suite === undefined)
-const headlines: Record<string, Metric> = {
-  start: 'value',
-  failover: 'value',
-  memory: 'value',
-  produce: 'value',
-  sync: 'value',
-  consume: 'value',
-  'wide-produce': 'value',
-  'wide-consume': 'value',
-  'wide-latency': 'p99',
-  'bystander-lag': 'value',
-  'replicated-produce': 'value',
+const inSuite = (name?: string): Workload[] => published.filter(({ suite }) => suite === name)
+const synced = published.filter(({ unsynced }) => unsynced !== undefined)
+const headings = {
+  defaults: 'defaults against defaults: only Trimaran syncs',
+  synced: 'equal guarantees: both sync',
+  unsynced: 'equal guarantees: neither syncs',
+  perCore: 'work per core: neither syncs',
 }
 const labels: Record<Metric, string> = {
   value: 'result',
@@ -60,7 +54,7 @@ function metricUnit({ unit }: Workload, metric: Metric): string {
   if (['job', 'jobCpu', 'stall', 'stallCpu', 'gc'].includes(metric)) return 'ms'
   if (metric === 'batchRecords') return 'records'
   if (unit === 'MB/s') return 'ms/GB'
-  return unit === 'ms' ? 'µs/record' : `µs/${unit.replace('s/s', '')}`
+  return unit === 'ms' ? 'µs/record' : `µs/${unit.replace(/(?<=ch)es\/s|s\/s/, '')}`
 }
 
 const valuesOf = (result: Result, side: Side, metric: Metric): number[] =>
@@ -89,30 +83,27 @@ export const formatConditions = (conditions: Conditions): string =>
 /** Evaluates the targets for which both sides were measured. A smoke run has none. */
 export function checkTargets(results: Results) {
   if (results.isSmoke) return []
-  return [...selectTargets(results.release), ...optionalTargets].flatMap(
-    ([name, metric, side, comparison, required, goal, fallback]) => {
-      const result = results.workloads[name]
-      const divideBy = (other: string): number => {
-        const baseline =
-          other === 'kafka' || other === 'release'
-            ? valuesOf(result, other, metric)
-            : valuesOf(results.workloads[other], 'current', metric)
-        return compare(valuesOf(result, 'current', metric), baseline).quotient
-      }
-      const actual = divideBy(side)
-      const alternative = fallback && {
-        side: fallback[0],
-        required: fallback[1],
-        actual: divideBy(fallback[0]),
-      }
-      const meets = (bound: { actual: number; required: number }): boolean =>
-        comparison === '≤' ? bound.actual <= bound.required : bound.actual >= bound.required
-      const isMet = meets({ actual, required }) || (alternative !== undefined && meets(alternative))
-      return Number.isNaN(actual)
-        ? []
-        : [{ name, metric, side, comparison, required, goal, actual, alternative, isMet }]
-    },
-  )
+  return allTargets.flatMap(([name, metric, side, comparison, required, goal, fallback]) => {
+    const result = results.workloads[name]
+    const divideBy = (other: string): number => {
+      const [otherName = other, otherSide = 'current'] =
+        other === 'kafka' || other === 'release' ? [name, other] : other.split(':')
+      const baseline = valuesOf(results.workloads[otherName], otherSide as Side, metric)
+      return compare(valuesOf(result, 'current', metric), baseline).quotient
+    }
+    const actual = divideBy(side)
+    const alternative = fallback && {
+      side: fallback[0],
+      required: fallback[1],
+      actual: divideBy(fallback[0]),
+    }
+    const meets = (bound: { actual: number; required: number }): boolean =>
+      comparison === '≤' ? bound.actual <= bound.required : bound.actual >= bound.required
+    const isMet = meets({ actual, required }) || (alternative !== undefined && meets(alternative))
+    return Number.isNaN(actual)
+      ? []
+      : [{ name, metric, side, comparison, required, goal, actual, alternative, isMet }]
+  })
 }
 
 function textTable(rows: Table): string {
@@ -128,13 +119,13 @@ function textTable(rows: Table): string {
 }
 
 export function textReport(results: Results): string {
-  const rows = [['', '', 'current', 'release', 'Kafka', '÷ release', '÷ Kafka']]
+  const rows = [['', '', 'current', 'release', 'Kafka', 'floor', '÷ release', '÷ Kafka']]
   const failures: string[] = []
   for (const workload of workloads) {
     const result = results.workloads[workload.name]
     if (result?.error !== undefined) failures.push(`${workload.name} FAILED: ${result.error}`)
     for (const metric of Object.keys(labels) as Metric[]) {
-      const cells = (['current', 'release', 'kafka'] as const).map(side =>
+      const cells = (['current', 'release', 'kafka', 'floor'] as const).map(side =>
         formatWithRange(result, side, metric),
       )
       if (cells.every(cell => cell === absent)) continue
@@ -185,106 +176,156 @@ function compareWithKafka(workload: Workload, result: Result, metric: Metric): s
   )
 }
 
-function partitionCostMarkdown(results: Results): string {
-  const baseline = valuesOf(results.workloads['partitions-30'], 'current', 'eventLoop')
-  const rows = withoutBystander
-    .filter(({ skipsKafka }) => skipsKafka === true)
-    .map(workload => {
-      const result = publishable(results, workload)
-      const cells = (['value', 'batchRecords', 'eventLoop'] as const).map(metric =>
-        formatWithRange(result, 'current', metric, metricUnit(workload, metric)),
-      )
-      return [
-        workload.title,
-        ...cells,
-        formatRatio(valuesOf(result, 'current', 'eventLoop'), baseline),
-      ]
-    })
-  return markdownTable(
-    ['Trimaran only', 'throughput', 'batch size', 'event-loop time', '÷ 30 partitions'],
-    rows,
+const workloadNamed = (name: string): Workload =>
+  must(
+    published.find(each => each.name === name),
+    `the workload ${name}`,
+  )
+
+/** Pairs Trimaran's synced rounds with Kafka's rounds of the same load without syncs. */
+function withDefaults(results: Results, workload: Workload): Result {
+  const result = publishable(results, workload)
+  const baseline = publishable(results, workloadNamed(must(workload.unsynced, 'a workload')))
+  if (result === undefined || baseline === undefined) return undefined
+  return { ...result, samples: { ...result.samples, kafka: baseline.samples.kafka } }
+}
+
+const comparisonColumns = ({ kafka }: Results) => ['Trimaran', `Kafka ${kafka}`, 'comparison']
+
+const comparisonRow = (workload: Workload, result: Result, metric: Metric, suffix = '') => [
+  workload.title + suffix,
+  formatWithRange(result, 'current', metric, metricUnit(workload, metric)),
+  formatWithRange(result, 'kafka', metric, metricUnit(workload, metric)),
+  compareWithKafka(workload, result, metric),
+]
+
+function throughputMarkdown(
+  results: Results,
+  heading: string,
+  selected: readonly Workload[],
+  resultOf = publishable,
+): string {
+  const rows = selected.map(workload => {
+    const result = resultOf(results, workload)
+    const cost = (side: Side, metric: Metric): string =>
+      format(median(result, side, metric), metricUnit(workload, metric))
+    const costs = [cost('current', 'cpu'), cost('current', 'eventLoop'), cost('kafka', 'cpu')]
+    return [...comparisonRow(workload, result, 'value'), ...costs]
+  })
+  const costs = ['CPU time', labels.eventLoop, "Kafka's CPU time"]
+  return markdownTable([heading, ...comparisonColumns(results), ...costs], rows)
+}
+
+function timesMarkdown(results: Results): string {
+  const rows = inSuite().flatMap(workload => {
+    const result = publishable(results, workload)
+    const has = (metric: Metric): boolean => valuesOf(result, 'current', metric).length > 0
+    const row = (metric: Metric, suffix = '') => comparisonRow(workload, result, metric, suffix)
+    if (isRate(workload)) return has('stall') ? [row('stall', ', longest stall')] : []
+    return has('p99') ? [row('value', ', p50'), row('p99', ', p99')] : [row('value')]
+  })
+  return markdownTable(['time and memory, neither syncs', ...comparisonColumns(results)], rows)
+}
+
+function perCoreMarkdown(results: Results): string {
+  const rows = inSuite('per-core').map(workload => {
+    const result = publishable(results, workload)
+    return [
+      workload.title,
+      formatWithRange(result, 'current', 'value', workload.unit),
+      formatWithRange(result, 'kafka', 'value'),
+      formatRatio(valuesOf(result, 'current', 'value'), valuesOf(result, 'kafka', 'value')),
+      formatWithRange(result, 'floor', 'value'),
+      format(median(result, 'current', 'eventLoop'), metricUnit(workload, 'eventLoop')),
+    ]
+  })
+  const columns = ['Trimaran', `Kafka ${results.kafka}`, '÷ Kafka', 'floor', labels.eventLoop]
+  const costAt = (partitions: number): number[] => {
+    const workload = workloadNamed(`per-core-partitions-${partitions}`)
+    return valuesOf(publishable(results, workload), 'current', 'eventLoop')
+  }
+  return (
+    `${markdownTable([headings.perCore, ...columns], rows)}\n\n` +
+    'Event-loop time per batch at 5,000 partitions ÷ at 30: ' +
+    `${formatRatio(costAt(5000), costAt(30))}.`
   )
 }
 
 function bystanderMarkdown(results: Results): string {
-  const rows = published
-    .filter(({ suite }) => suite !== undefined)
-    .map(workload => {
-      const result = publishable(results, workload)
-      const cell = (side: Side, metric: Metric): string => format(median(result, side, metric))
-      return [
-        workload.title.replace('producer p99 beside ', ''),
-        formatWithRange(result, 'current', 'value'),
-        formatWithRange(result, 'kafka', 'value'),
-        compareWithKafka(workload, result, 'value'),
-        cell('current', 'job'),
-        cell('kafka', 'job'),
-        ...(['jobCpu', 'stall', 'gc'] as const).map(metric => cell('current', metric)),
-        format(Math.round(median(result, 'kafka', 'jitPercent'))),
-      ]
-    })
+  const rows = inSuite('bystander').map(workload => {
+    const result = publishable(results, workload)
+    const cell = (side: Side, metric: Metric): string => format(median(result, side, metric))
+    return [
+      workload.title.replace('one node, producer p99 beside ', ''),
+      formatWithRange(result, 'current', 'value'),
+      formatWithRange(result, 'kafka', 'value'),
+      compareWithKafka(workload, result, 'value'),
+      cell('current', 'job'),
+      cell('kafka', 'job'),
+      ...(['jobCpu', 'stall', 'gc'] as const).map(metric => cell('current', metric)),
+      format(Math.round(median(result, 'kafka', 'jitPercent'))),
+    ]
+  })
   const latency = ['producer p99', "Kafka's", 'comparison']
   const costs = [labels.job, "Kafka's", labels.jobCpu, labels.stall, labels.gc]
-  return markdownTable(['bystander (ms)', ...latency, ...costs, "Kafka's JIT share (%)"], rows)
+  return markdownTable(
+    ['bystander on one node (ms)', ...latency, ...costs, "Kafka's JIT share (%)"],
+    rows,
+  )
+}
+
+function warmUpMarkdown(results: Results): string {
+  const rows = published.flatMap(workload => {
+    const result = publishable(results, workload)
+    const seconds = result?.warmUpSeconds.kafka
+    const jitPercent = Math.round(median(result, 'kafka', 'jitPercent'))
+    const prefix = workload.suite === 'per-core' ? 'per core, ' : ''
+    const title = prefix + workload.title + (synced.includes(workload) ? ', synced' : '')
+    return seconds === undefined ? [] : [[title, `${seconds} s`, `${jitPercent}%`]]
+  })
+  return markdownTable(['workload', "Kafka's warm-up", 'JIT share'], rows)
 }
 
 export function resultsMarkdown(results: Results): string {
-  const times: string[][] = []
-  const rates: string[][] = []
-  const warmUps: string[][] = []
-  for (const workload of withoutBystander.filter(({ skipsKafka }) => skipsKafka !== true)) {
-    const result = publishable(results, workload)
-    const row = (metric: Metric, suffix = ''): string[] => [
-      workload.title + suffix,
-      formatWithRange(result, 'current', metric, metricUnit(workload, metric)),
-      formatWithRange(result, 'kafka', metric, metricUnit(workload, metric)),
-      compareWithKafka(workload, result, metric),
-    ]
-    const cost = (side: Side, metric: Metric): string =>
-      format(median(result, side, metric), metricUnit(workload, metric))
-    if (isRate(workload))
-      rates.push([
-        ...row('value'),
-        cost('current', 'cpu'),
-        cost('current', 'eventLoop'),
-        cost('kafka', 'cpu'),
-      ])
-    else if (valuesOf(result, 'current', 'p99').length === 0) times.push(row('value'))
-    else times.push(row('value', ', p50'), row('p99', ', p99'))
-    if (valuesOf(result, 'current', 'stall').length > 0) times.push(row('stall', ', longest stall'))
-    const seconds = result?.warmUpSeconds.kafka
-    const jitPercent = Math.round(median(result, 'kafka', 'jitPercent'))
-    if (seconds !== undefined) warmUps.push([workload.title, `${seconds} s`, `${jitPercent}%`])
-  }
-  const columns = ['Trimaran', `Kafka ${results.kafka}`, 'comparison']
+  const unsynced = inSuite().filter(workload => isRate(workload) && !synced.includes(workload))
   return [
     'Cells show the median, with the range of the rounds in parentheses.',
-    markdownTable(['time and memory (three nodes unless stated)', ...columns], times),
-    markdownTable(
-      ['throughput', ...columns, 'CPU time', 'event-loop time', "Kafka's CPU time"],
-      rates,
-    ),
-    partitionCostMarkdown(results),
+    throughputMarkdown(results, headings.defaults, synced, withDefaults),
+    throughputMarkdown(results, headings.synced, synced),
+    throughputMarkdown(results, headings.unsynced, unsynced),
+    perCoreMarkdown(results),
+    timesMarkdown(results),
     bystanderMarkdown(results),
     formatConditions(results.conditions),
     'Where JIT compilation still took a large share of the measured CPU time, Kafka would improve\n' +
       'with a longer warm-up:',
-    markdownTable(['workload', "Kafka's warm-up", 'JIT share'], warmUps),
+    warmUpMarkdown(results),
   ].join('\n\n')
 }
 
 export function readmeMarkdown(results: Results): string {
-  const rows = Object.entries(headlines).map(([name, metric]) => {
-    const workload = must(
-      published.find(each => each.name === name),
-      `the workload ${name}`,
-    )
-    const result = publishable(results, workload)
-    const cell = (side: Side): string => format(median(result, side, metric), workload.unit)
-    const title = metric === 'value' ? workload.title : `${workload.title}, ${labels[metric]}`
-    return [title, cell('current'), cell('kafka'), compareWithKafka(workload, result, metric)]
-  })
-  return markdownTable(['measurement', 'Trimaran', `Kafka ${results.kafka}`, 'comparison'], rows)
+  const section = (heading: string, selected: readonly Workload[], resultOf = publishable) => [
+    [`**${heading}**`, '', '', ''],
+    ...selected.map(workload => {
+      const result = resultOf(results, workload)
+      const metric = valuesOf(result, 'current', 'p99').length > 0 ? 'p99' : 'value'
+      const cell = (side: Side): string => format(median(result, side, metric), workload.unit)
+      const title = metric === 'value' ? workload.title : `${workload.title}, ${labels[metric]}`
+      return [title, cell('current'), cell('kafka'), compareWithKafka(workload, result, metric)]
+    }),
+  ]
+  const unsynced = ['sync', 'produce', 'wide-produce', 'consume', 'wide-consume', 'wide-latency']
+  const others = ['bystander-lag', 'replicated-produce', 'start', 'failover', 'memory']
+  const perCore = ['per-core-writers', 'per-core-one-writer']
+  return markdownTable(
+    ['measurement', ...comparisonColumns(results)],
+    [
+      ...section(headings.defaults, synced, withDefaults),
+      ...section(headings.synced, synced),
+      ...section(headings.unsynced, [...unsynced, ...others].map(workloadNamed)),
+      ...section(headings.perCore, perCore.map(workloadNamed)),
+    ],
+  )
 }
 
 /** Replaces the text between `<!-- MARKER:start -->` and `<!-- MARKER:end -->`. */

@@ -7,8 +7,10 @@ import { describeCommit, root } from './builds.ts'
 /** Kafka starts and warms up first, so that its compilers can finish before the first round. */
 export const sides = ['kafka', 'current', 'release'] as const
 export type Side = (typeof sides)[number]
+/** The per-core workloads also measure the floor, a server that only appends and responds. */
+export type SideOrFloor = Side | 'floor'
 
-/** One round on one side. Costs are in ms per GB for a rate in MB/s, otherwise in µs per record. */
+/** One round on one side. Costs are in ms per GB for a rate in MB/s, else in µs per operation. */
 export interface Sample {
   readonly value: number
   readonly p99?: number
@@ -34,8 +36,8 @@ export interface Sample {
 }
 
 export interface WorkloadResult {
-  readonly samples: Record<Side, Sample[]>
-  readonly warmUpSeconds: Partial<Record<Side, number>>
+  readonly samples: Record<Side, Sample[]> & { floor?: Sample[] }
+  readonly warmUpSeconds: Partial<Record<SideOrFloor, number>>
   seconds: number
   /** The cores that other processes used before each round, and after the last one. */
   readonly backgroundCores?: number[]

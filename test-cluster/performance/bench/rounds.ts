@@ -36,9 +36,10 @@ export const useTopic = (
   side: Side,
   shared: SharedTopic,
 ): Promise<string> =>
-  testbed.once(side, shared, () =>
-    createLoadTopic(testbed.cluster(side), shared.configs, shared.partitions),
-  )
+  testbed.once(side, shared, () => {
+    const configs = { ...testbed.topicConfigs(side), ...shared.configs }
+    return createLoadTopic(testbed.cluster(side), configs, shared.partitions)
+  })
 
 /** Without a shared topic, the round creates and deletes its own. */
 export async function runRound(
@@ -49,7 +50,7 @@ export async function runRound(
   const { run, side } = round
   const cluster = run.testbed.cluster(side)
   const topic = await (shared === undefined
-    ? createLoadTopic(cluster)
+    ? createLoadTopic(cluster, run.testbed.topicConfigs(side))
     : useTopic(run, side, shared))
   const sample = await load({ ...round, topic })
   if (shared === undefined) await deleteLoadTopic(cluster, topic)

@@ -1,18 +1,20 @@
-import type { Sample, Side, WorkloadResult } from './results.ts'
+import type { Sample, Side, SideOrFloor, WorkloadResult } from './results.ts'
 import type { Testbed } from './testbed.ts'
 
 export interface Workload {
   readonly name: string
-  /** Only bystander workloads have one. It selects all jobs on one kind of cluster. */
+  /** A name that selects several workloads, which have their own table. */
   readonly suite?: string
   readonly title: string
-  readonly unit: 'MB/s' | 'records/s' | 'commits/s' | 'transactions/s' | 'ms' | 'MB'
+  readonly unit: `${string}/s` | 'ms' | 'MB'
   readonly rounds: number
   /** True if it runs only when selected by name. Its results are not published. */
   readonly isOptional?: boolean
-  /** True if a full run saves time by not measuring the release. */
-  readonly skipsRelease?: boolean
+  /** True if a full run measures the release too. With --only, every workload does. */
+  readonly comparesRelease?: boolean
   readonly skipsKafka?: boolean
+  /** For a load on synced nodes, the same load without syncs, which is Kafka's default. */
+  readonly unsynced?: string
   /** Writes data before an earlier workload, if that is selected too, so that it ages meanwhile. */
   readonly preparation?: { readonly before: string; prepare(run: WorkloadRun): Promise<void> }
   measure(run: WorkloadRun): Promise<void>
@@ -53,7 +55,7 @@ export class WorkloadRun {
     this.#isSkipped = {
       current: false,
       kafka: workload.skipsKafka,
-      release: isFullRun && workload.skipsRelease,
+      release: isFullRun && workload.comparesRelease !== true,
     }
     this.testbed = testbed
     this.isSmoke = isSmoke
@@ -68,8 +70,8 @@ export class WorkloadRun {
     return this.testbed.sides.filter(side => this.#isSkipped[side] !== true)
   }
 
-  record(side: Side, sample: Sample): void {
-    const round = this.result.samples[side].push(sample)
+  record(side: SideOrFloor, sample: Sample): void {
+    const round = (this.result.samples[side] ??= []).push(sample)
     this.log(`  round ${round}, ${side}: ${sample.value.toFixed(1)} ${this.#unit}`)
   }
 

@@ -6,7 +6,7 @@ import { workloads } from './workloads.ts'
 type Target = readonly [
   workload: string,
   metric: keyof Sample,
-  /** Another side of the same workload, or this build in another workload. */
+  /** `kafka` or `release` in this workload, this build in `WORKLOAD`, or `WORKLOAD:kafka`. */
   side: string,
   comparison: '≤' | '≥',
   required: number,
@@ -15,94 +15,59 @@ type Target = readonly [
   alternative?: readonly [workload: string, factor: number],
 ]
 
-const bystanderSuites = ['bystander', 'replicated-bystander']
+const perCore: readonly Target[] = [
+  ['per-core-writers', 'value', 'kafka', '≥', 1.5, 2],
+  ['per-core-one-writer', 'value', 'kafka', '≥', 1.1, 1.4],
+  ['per-core-old-verifying', 'value', 'kafka', '≥', 0.9, 1],
+  ['per-core-old-trusting', 'value', 'kafka', '≥', 0.55, 0.7],
+  ['per-core-partitions-5000', 'eventLoop', 'per-core-partitions-30', '≤', 1.5, 1.1],
+]
 
-/** What this build must gain over particular releases. */
-const improvements: Readonly<Record<string, readonly Target[]>> = {
-  '565b1ec': [
-    ['consume', 'cpu', 'release', '≤', 0.6, 0.4],
-    ['consume', 'eventLoop', 'release', '≤', 0.4, 0.2],
-    ['start', 'value', 'release', '≤', 0.7, 0.45],
-    ['in-process', 'value', 'release', '≤', 0.7, 0.45],
-    ['memory', 'value', 'release', '≤', 0.85, 0.7],
-  ],
-  '62c014b': [
-    ['replicated-produce', 'eventLoop', 'release', '≤', 0.7],
-    ['replicated-produce', 'value', 'release', '≥', 1.2, 1.5],
-    ['backlog', 'cpu', 'release', '≤', 0.6],
-    ['in-process', 'value', 'release', '≤', 0.75, 0.5],
-  ],
-  '86d13bf': bystanderSuites.map(suite => [`${suite}-scrape`, 'jobCpu', 'release', '≤', 0.2, 0.05]),
-  dce781a: [
-    ['commits', 'value', 'release', '≥', 1],
-    ['transactions', 'value', 'release', '≥', 1],
-  ],
-}
+const reads = ['consume', 'fan-out', 'backlog', 'small-backlog', 'wide-replay', 'wide-consume']
 
 const againstKafka: readonly Target[] = [
-  ['consume', 'value', 'kafka', '≥', 0.9, 1.5],
-  ['fan-out', 'value', 'kafka', '≥', 1, 1.3],
+  ['commits', 'value', 'kafka', '≥', 1.2, 2],
+  ['wide-produce', 'value', 'kafka', '≥', 1.2, 2],
+  ...reads.map((name): Target => [name, 'value', 'kafka', '≥', 0.95, 1.1]),
   ['produce', 'value', 'kafka', '≥', 0.9, 1.5],
   ['sync', 'value', 'kafka', '≥', 0.9, 1.5],
-  ['tls', 'value', 'kafka', '≥', 0.85, 1.2],
-  ['wide-produce', 'value', 'kafka', '≥', 0.9, 1.5],
-  ['wide-consume', 'value', 'kafka', '≥', 0.9, 1.2],
   ['wide-latency', 'p99', 'kafka', '≤', 1, 0.5],
-  ['wide-replay', 'value', 'kafka', '≥', 0.85, 1.2],
+  ['tls', 'value', 'kafka', '≥', 0.85, 1.2],
   ['tailing', 'p99', 'kafka', '≤', 1.1, 0.5],
-  ['commits', 'value', 'kafka', '≥', 0.96, 1.5],
 ]
 
-const partitionScaling: readonly Target[] = [
-  ['partitions-500', 'eventLoop', 'partitions-30', '≤', 1.5],
-  ['partitions-5000', 'eventLoop', 'partitions-30', '≤', 2],
-]
+const synced = workloads.flatMap(({ name, unsynced }): Target[] =>
+  unsynced === undefined
+    ? []
+    : [
+        [name, 'value', `${unsynced}:kafka`, '≥', 0.7, 1],
+        [name, 'value', 'kafka', '≥', 2, 4],
+      ],
+)
 
 const busyJobs = jobs.filter(({ name }) => name !== 'idle')
 
-const isolation = bystanderSuites.flatMap(suite =>
-  busyJobs.flatMap(({ name, isHttp }): Target[] => {
-    const [workload, idle] = [`${suite}-${name}`, `${suite}-idle`]
-    if (isHttp) return [[workload, 'value', idle, '≤', 3, 1.5]]
-    return [
-      [workload, 'value', 'kafka', '≤', 1, 0.5, [idle, 3]],
-      [workload, 'job', 'kafka', '≤', 1.3, 0.7],
-    ]
-  }),
-)
-
-/** The targets of workloads that a default run omits. */
-export const optionalTargets = busyJobs.map(({ name }): Target => [
-  `large-bystander-${name}`,
-  'stall',
-  `bystander-${name}`,
-  '≤',
-  2,
-  1,
-])
+const isolation = busyJobs.flatMap(({ name, isHttp }): Target[] => {
+  const [workload, idle] = [`bystander-${name}`, 'bystander-idle']
+  const atTenTimesTheSize: Target = [`large-${workload}`, 'stall', workload, '≤', 2, 1]
+  if (isHttp) return [[workload, 'value', idle, '≤', 3, 1.5], atTenTimesTheSize]
+  return [
+    [workload, 'value', 'kafka', '≤', 1, 0.5, [idle, 3]],
+    [workload, 'job', 'kafka', '≤', 1.3, 0.7],
+    atTenTimesTheSize,
+  ]
+})
 
 const noRegression: readonly Target[] = [
   ['consume', 'cpu', 'release', '≤', 1.1, 1],
   ['consume', 'eventLoop', 'release', '≤', 1.1, 1],
   ['latency', 'p99', 'release', '≤', 1.1, 1],
-  ...workloads
-    .filter(({ isOptional, suite }) => isOptional !== true && suite === undefined)
-    .map(({ name, unit }): Target =>
-      unit.endsWith('/s')
-        ? [name, 'value', 'release', '≥', 0.9, 1]
-        : [name, 'value', 'release', '≤', 1.1, 1],
-    ),
+  ...workloads.map(({ name, unit }): Target =>
+    unit.endsWith('/s')
+      ? [name, 'value', 'release', '≥', 0.9, 1]
+      : [name, 'value', 'release', '≤', 1.1, 1],
+  ),
 ]
 
-export function selectTargets(release: string | null): Target[] {
-  const gains = improvements[release?.slice(0, 7) ?? ''] ?? []
-  const hasGain = ([name, metric]: Target): boolean =>
-    gains.some(gain => gain[0] === name && gain[1] === metric)
-  return [
-    ...gains,
-    ...againstKafka,
-    ...partitionScaling,
-    ...isolation,
-    ...noRegression.filter(target => !hasGain(target)),
-  ]
-}
+/** A run checks those for which it has measured both figures. */
+export const targets = [...perCore, ...againstKafka, ...synced, ...isolation, ...noRegression]

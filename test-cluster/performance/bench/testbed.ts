@@ -1,28 +1,27 @@
 /** Owns the builds, the clusters and the temporary directory of a run. */
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { setTimeout as sleep } from 'node:timers/promises'
 import { clientSecurityOf } from '@trimaran/client'
 import { must } from '@trimaran/common'
 import { createCertificateAuthority, issueCertificate } from '@trimaran/security/test-certificates'
 import { allocatePorts } from '@trimaran/test-support/ports'
+import type { Settings } from '../../support/cli-cluster.ts'
 import { runOk } from '../../support/run.ts'
-import { measureBackgroundCores } from './background-load.ts'
+import { measureBackgroundCores, untilIdle } from './background-load.ts'
 import { buildPackage, buildRelease, type Release, root } from './builds.ts'
 import { probeEnvironment } from './bystander/stalls.ts'
 import { seedTopic, untilHealthy } from './client.ts'
 import { type Cluster, TrimaranCluster } from './cluster.ts'
 import { installKafka, KafkaCluster, type KafkaInstallation } from './kafka.ts'
-import { cpuTimeMs, sum } from './processes.ts'
+import { PinnedServers } from './per-core/servers.ts'
 import { type Side, sides } from './results.ts'
 
-export type Topology = 'single' | 'tls' | 'replicated'
+/** `synced` is one node: Trimaran with its defaults, or Kafka with `flush.messages=1` topics. */
+export type Topology = 'single' | 'synced' | 'tls' | 'replicated'
 
 const portsPerSide = 10
 /** Enough for the old data of all sides at 25 MB/s. */
 const writebackTimeoutMs = 300_000
-/** The clusters are idle if they use no more than this much CPU time in one interval. */
-const idle = { cpuMs: 20, intervalMs: 100, timeoutMs: 1_000 }
 
 export class Testbed {
   readonly directory: string
@@ -36,6 +35,7 @@ export class Testbed {
   #writeback: Promise<unknown> = Promise.resolve()
   /** What the running clusters were started for. */
   #setup: Topology | object | null = null
+  #pinned: PinnedServers | null = null
   #port = 0
   #tls: ReturnType<typeof createTlsConfig> | undefined
 
@@ -71,6 +71,7 @@ export class Testbed {
       port: this.#port + sides.indexOf(side) * portsPerSide,
       parent: this.directory,
       settings: tls?.settings ?? {},
+      isSynced: topology === 'synced',
       ...(isProbed ? { env: probeEnvironment(this.directory) } : {}),
     }
     const built = this.packages.get(side)
@@ -81,6 +82,10 @@ export class Testbed {
     this.#clusters.set(side, cluster)
     this.#prepared.set(side, new Map())
     return cluster
+  }
+
+  topicConfigs(side: Side): Settings {
+    return side === 'kafka' && this.#setup === 'synced' ? { 'flush.messages': '1' } : {}
   }
 
   /** Runs `prepare` once per key for the side's current cluster. */
@@ -104,9 +109,21 @@ export class Testbed {
   /** Starts a cluster on every side, unless those of the previous workload can be reused. */
   async use(topology: Topology): Promise<void> {
     if (this.#setup === topology) return
-    await this.stopAll()
-    for (const side of this.sides) await this.#launch(side, topology)
+    // Kafka differs only in its topics, so it needs no second warm-up.
+    const keepsKafka = this.#setup === 'single' && topology === 'synced'
+    if (!keepsKafka) await this.stopAll()
+    for (const side of this.sides)
+      if (side !== 'kafka' || !keepsKafka) await this.#launch(side, topology)
     this.#setup = topology
+  }
+
+  /** Stops the clusters, and returns the servers that the per-core workloads share. */
+  async usePinned(): Promise<PinnedServers> {
+    if (this.#pinned !== null) return this.#pinned
+    await this.stopAll()
+    const { directory, packages, kafka } = this
+    const setup = { directory, packages, kafka, port: this.#port, isSynced: false, overrides: {} }
+    return (this.#pinned = new PinnedServers(setup))
   }
 
   /** Like `use`, with the stall probe. Only workloads with the same `setup` share the clusters. */
@@ -138,21 +155,15 @@ export class Testbed {
   }
 
   get #pids(): number[] {
-    return [...this.#clusters.values()].flatMap(cluster => cluster.pids)
+    return [...this.#clusters.values(), this.#pinned].flatMap(servers => servers?.pids ?? [])
   }
 
   backgroundCores(): Promise<number> {
     return measureBackgroundCores(this.#pids)
   }
 
-  /** Keeps one side's garbage collection and compilation out of the next side's round. */
-  async untilIdle(): Promise<void> {
-    const pids = this.#pids
-    for (let waitedMs = 0; waitedMs < idle.timeoutMs; waitedMs += idle.intervalMs) {
-      const beforeMs = sum(pids.map(cpuTimeMs))
-      await sleep(idle.intervalMs)
-      if (sum(pids.map(cpuTimeMs)) - beforeMs <= idle.cpuMs) return
-    }
+  untilIdle(): Promise<void> {
+    return untilIdle(this.#pids)
   }
 
   async stop(side: Side): Promise<void> {
@@ -164,7 +175,9 @@ export class Testbed {
   }
 
   async stopAll(): Promise<void> {
-    await Promise.all(sides.map(side => this.stop(side)))
+    const pinned = this.#pinned
+    this.#pinned = null
+    await Promise.all([pinned?.stop(), ...sides.map(side => this.stop(side))])
   }
 }
 

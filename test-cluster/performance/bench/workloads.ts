@@ -13,6 +13,7 @@ import {
   zstdProduce,
 } from './loads.ts'
 import { longProduce } from './long-produce.ts'
+import { perCoreWorkloads } from './per-core/workloads.ts'
 import { relayFloor } from './relay/measure.ts'
 import { type SharedTopic, underLoad } from './rounds.ts'
 import type { Workload } from './runner.ts'
@@ -37,7 +38,7 @@ const coordinatorWorkloads = ({ topology, prefix, nodes }: Variant): Workload[] 
     name: `${prefix}commits`,
     title: `${nodes}, synchronous offset commits`,
     unit: 'commits/s',
-    rounds: 3,
+    rounds: 5,
     measure: underLoad(topology, offsetCommits, 20, { partitions: 6 }),
   },
   {
@@ -49,21 +50,20 @@ const coordinatorWorkloads = ({ topology, prefix, nodes }: Variant): Workload[] 
   },
 ]
 
+const smallBacklog = ({ topology, prefix, nodes }: Variant): Workload => ({
+  name: `${prefix}small-backlog`,
+  title: `${nodes}, replay old single-record batches`,
+  unit: 'records/s',
+  rounds: 3,
+  ...consumeBacklog(topology, singleRecordBacklog, `${prefix}commits`),
+})
+
 const smallBatchWorkloads = ({ topology, prefix, nodes }: Variant): Workload[] => [
-  {
-    name: `${prefix}small-backlog`,
-    title: `${nodes}, replay old single-record batches`,
-    unit: 'records/s',
-    rounds: 3,
-    skipsRelease: true,
-    ...consumeBacklog(topology, singleRecordBacklog, `${prefix}commits`),
-  },
   {
     name: `${prefix}flush`,
     title: `${nodes}, 32 producers with \`flush.messages=1\``,
     unit: 'records/s',
     rounds: 3,
-    skipsRelease: true,
     measure: underLoad(topology, syncProduce, 8, flushedTopic),
   },
   {
@@ -71,7 +71,6 @@ const smallBatchWorkloads = ({ topology, prefix, nodes }: Variant): Workload[] =
     title: `${nodes}, latency with 30 tailing consumers`,
     unit: 'ms',
     rounds: 3,
-    skipsRelease: true,
     measure: underLoad(topology, tailingLatency, 12, { partitions: 12 }),
   },
 ]
@@ -82,7 +81,6 @@ const pacedWorkloads = ({ topology, prefix, nodes }: Variant): Workload[] => [
     title: `${nodes}, latency with 100 partitions`,
     unit: 'ms',
     rounds: 3,
-    skipsRelease: true,
     measure: underLoad(topology, pacedLatency, 18, pacedTopic),
   },
   {
@@ -90,7 +88,6 @@ const pacedWorkloads = ({ topology, prefix, nodes }: Variant): Workload[] => [
     title: `${nodes}, replay 100 partitions`,
     unit: 'MB/s',
     rounds: 3,
-    skipsRelease: true,
     measure: pacedReplay(topology, 8),
   },
 ]
@@ -100,8 +97,7 @@ const wideWorkloads = ({ topology, prefix, nodes }: Variant): Workload[] => [
     name: `${prefix}wide-produce`,
     title: `${nodes}, produce to 500 partitions`,
     unit: 'records/s',
-    rounds: 3,
-    skipsRelease: true,
+    rounds: 5,
     measure: underLoad(topology, wideProduce, 20, wideTopic),
   },
   {
@@ -109,7 +105,6 @@ const wideWorkloads = ({ topology, prefix, nodes }: Variant): Workload[] => [
     title: `${nodes}, consume 500 partitions`,
     unit: 'records/s',
     rounds: 3,
-    skipsRelease: true,
     measure: wideConsume(topology, 8),
   },
 ]
@@ -119,35 +114,39 @@ const partitionCost = (topic: SharedTopic): Workload => ({
   title: `one node, produce cost at ${topic.partitions.toLocaleString('en-US')} partitions`,
   unit: 'records/s',
   rounds: 3,
-  skipsRelease: true,
   skipsKafka: true,
   measure: underLoad('single', wideProduce, 0, topic),
 })
 
-/**
- * In run order. Workloads that share clusters are adjacent, and small requests come first because
- * they warm up a JVM fastest. The widest topics come last, so that they need not be deleted.
- */
-export const workloads: readonly Workload[] = [
+const optional = (...list: Workload[]): Workload[] =>
+  list.map(workload => ({ ...workload, isOptional: true }))
+
+const startupWorkloads: Workload[] = [
   {
     name: 'start',
-    title: 'launch to first acknowledgement',
+    title: 'three nodes, launch to first acknowledgement',
     unit: 'ms',
     rounds: 7,
+    comparesRelease: true,
     measure: startup,
   },
   {
     name: 'in-process',
-    title: 'import and first `startCluster`',
+    title: 'three nodes, import and first `startCluster`',
     unit: 'ms',
     rounds: 9,
+    comparesRelease: true,
     measure: inProcessStartup,
   },
+]
+
+/** Small requests come first, because they warm up a JVM fastest. */
+const oneNodeWorkloads: Workload[] = [
   {
     name: 'sync',
     title: 'one node, 32 synchronous producers',
     unit: 'records/s',
-    rounds: 7,
+    rounds: 5,
     measure: underLoad('single', syncProduce, 80),
   },
   {
@@ -157,19 +156,19 @@ export const workloads: readonly Workload[] = [
     rounds: 5,
     measure: underLoad('single', bulkProduce, 30),
   },
-  {
+  ...optional({
     name: 'compression',
     title: 'one node, produce zstd batches',
     unit: 'MB/s',
     rounds: 3,
     measure: underLoad('single', zstdProduce, 10),
-  },
+  }),
   {
     name: 'consume',
     title: 'one node, consume, one group',
     unit: 'MB/s',
-    rounds: 5,
-    measure: underLoad('single', consume(1), 50),
+    rounds: 3,
+    measure: underLoad('single', consume(1), 40),
   },
   {
     name: 'fan-out',
@@ -186,87 +185,132 @@ export const workloads: readonly Workload[] = [
     rounds: 3,
     ...consumeBacklog('single', bulkBacklog, 'commits'),
   },
-  ...smallBatchWorkloads(oneNode),
+  smallBacklog(oneNode),
+  ...optional(...smallBatchWorkloads(oneNode)),
   ...pacedWorkloads(oneNode),
-  partitionCost({ partitions: 30 }),
-  partitionCost(wideTopic),
+  ...optional(partitionCost({ partitions: 30 }), partitionCost(wideTopic)),
   ...wideWorkloads(oneNode),
-  partitionCost({ partitions: 5000 }),
+  ...optional(partitionCost({ partitions: 5000 })),
+]
+
+const syncedWorkloads: Workload[] = [
   {
-    name: 'tls',
-    title: 'one node, bulk produce over TLS',
-    unit: 'MB/s',
-    rounds: 5,
-    measure: underLoad('tls', bulkProduce, 60),
+    name: 'synced-writers',
+    title: 'one node, 32 synchronous producers',
+    unit: 'records/s',
+    rounds: 3,
+    unsynced: 'sync',
+    measure: underLoad('synced', syncProduce, 8, { partitions: 6 }),
   },
+  {
+    name: 'synced-produce',
+    title: 'one node, bulk produce',
+    unit: 'MB/s',
+    rounds: 3,
+    unsynced: 'produce',
+    measure: underLoad('synced', bulkProduce, 8),
+  },
+  {
+    name: 'synced-wide-produce',
+    title: 'one node, produce to 500 partitions',
+    unit: 'records/s',
+    rounds: 3,
+    unsynced: 'wide-produce',
+    // A copy, because Kafka's cluster still has the topic without syncs.
+    measure: underLoad('synced', wideProduce, 8, { ...wideTopic }),
+  },
+]
+
+const threeNodeWorkloads: Workload[] = [
   {
     name: 'replicated-sync',
     title: 'three nodes, 32 synchronous producers',
     unit: 'records/s',
-    rounds: 5,
+    rounds: 3,
     measure: underLoad('replicated', syncProduce, 60),
   },
   {
     name: 'replicated-produce',
     title: 'three nodes, bulk produce',
     unit: 'MB/s',
-    rounds: 7,
+    rounds: 3,
     measure: underLoad('replicated', bulkProduce, 20),
   },
-  {
-    name: 'relay',
-    title: 'three processes, a minimal gRPC relay',
-    unit: 'MB/s',
-    rounds: 5,
-    measure: relayFloor,
-  },
-  {
-    name: 'replicated-consume',
-    title: 'three nodes, consume, one group',
-    unit: 'MB/s',
-    rounds: 7,
-    measure: underLoad('replicated', consume(1), 10),
-  },
-  {
-    name: 'latency',
-    title: 'end-to-end latency at 1,000 records/s',
-    unit: 'ms',
-    rounds: 7,
-    measure: underLoad('replicated', endToEndLatency, 10),
-  },
-  {
-    name: 'small-records',
-    title: 'three nodes, produce 100 B records',
-    unit: 'MB/s',
-    rounds: 3,
-    isOptional: true,
-    measure: underLoad('replicated', smallRecordProduce, 60),
-  },
-  ...coordinatorWorkloads(threeNodes),
-  ...smallBatchWorkloads(threeNodes),
+  ...optional(
+    {
+      name: 'relay',
+      title: 'three processes, a minimal gRPC relay',
+      unit: 'MB/s',
+      rounds: 5,
+      measure: relayFloor,
+    },
+    {
+      name: 'replicated-consume',
+      title: 'three nodes, consume, one group',
+      unit: 'MB/s',
+      rounds: 7,
+      measure: underLoad('replicated', consume(1), 10),
+    },
+    {
+      name: 'latency',
+      title: 'three nodes, end-to-end latency at 1,000 records/s',
+      unit: 'ms',
+      rounds: 7,
+      measure: underLoad('replicated', endToEndLatency, 10),
+    },
+    {
+      name: 'small-records',
+      title: 'three nodes, produce 100 B records',
+      unit: 'MB/s',
+      rounds: 3,
+      measure: underLoad('replicated', smallRecordProduce, 60),
+    },
+    ...coordinatorWorkloads(threeNodes),
+    smallBacklog(threeNodes),
+    ...smallBatchWorkloads(threeNodes),
+  ),
   {
     name: 'long-produce',
     title: 'three nodes, one minute of bulk produce',
     unit: 'MB/s',
     rounds: 1,
-    skipsRelease: true,
     measure: longProduce,
   },
-  ...pacedWorkloads(threeNodes),
-  ...wideWorkloads(threeNodes),
+  ...optional(...pacedWorkloads(threeNodes), ...wideWorkloads(threeNodes)),
+]
+
+/**
+ * In run order. Workloads that share clusters are adjacent, and their widest topics come last, so
+ * that those need not be deleted.
+ */
+export const workloads: readonly Workload[] = [
+  ...startupWorkloads,
+  ...perCoreWorkloads,
+  ...oneNodeWorkloads,
+  ...syncedWorkloads,
+  ...optional({
+    name: 'tls',
+    title: 'one node, bulk produce over TLS',
+    unit: 'MB/s',
+    rounds: 5,
+    measure: underLoad('tls', bulkProduce, 60),
+  }),
   {
     name: 'failover',
-    title: 'failover after the leader is killed',
+    title: 'three nodes, failover after the leader is killed',
     unit: 'ms',
-    rounds: 21,
+    rounds: 9,
+    comparesRelease: true,
     measure: failover,
   },
   {
     name: 'memory',
-    title: 'idle memory with 100 partitions',
+    title: 'three nodes, idle memory with 100 partitions',
     unit: 'MB',
     rounds: 3,
+    comparesRelease: true,
     measure: idleMemory,
   },
   ...bystanderWorkloads,
+  ...threeNodeWorkloads,
 ]

@@ -23,7 +23,7 @@ const fullTimesMs = { alone: 300, round: 1_500, warmUp: 1_500 }
 const smokeTimesMs = { alone: 0, round: 200, warmUp: 0 }
 const smokeSizeDivisor = 25
 const produceWarmUpMs = { kafka: 20_000, current: 4_000, release: 4_000 }
-const kafkaWarmUpMs = { allJobs: 20_000, eachJobMax: 5_000 }
+const kafkaWarmUpMs = { allJobs: 20_000, eachJobMax: 4_000 }
 const profileSeconds = 5
 
 const timesOf = ({ isSmoke }: WorkloadRun) => (isSmoke ? smokeTimesMs : fullTimesMs)
@@ -135,10 +135,11 @@ export const bystanderWorkloads: readonly Workload[] = (Object.keys(variants) as
       title: `${variants[suite].title}, producer p99 beside ${title}`,
       unit: 'ms',
       rounds: 3,
-      isOptional: suite === 'large-bystander',
-      // Kafka keeps a file descriptor for each partition, and 50,000 exceed common limits.
-      skipsKafka: isHttp || suite === 'large-bystander',
-      skipsRelease: name !== 'scrape',
+      isOptional: suite !== 'bystander',
+      // Three JVMs with 15,000 replicas are starved of CPU time even without a job. Kafka also
+      // keeps a file descriptor for each partition, and 50,000 exceed common limits.
+      skipsKafka: isHttp || suite !== 'bystander',
+      comparesRelease: true,
       measure: run => measure(run, suite, name),
     })),
 )

@@ -13,7 +13,6 @@ import {
 } from './scripts.ts'
 import { type Script, Wire } from './wire.ts'
 
-export const topic = 'load'
 const valueBytes = 300
 const clientCount = 32
 const batchesPerWideRequest = 30
@@ -28,6 +27,7 @@ export interface Client {
 }
 
 export interface Target {
+  readonly topic: string
   /** The leader of each partition of the topic. */
   readonly leaders: readonly Address[]
   /** The floor serves only the requests that are measured. */
@@ -37,11 +37,14 @@ export interface Target {
 export interface Load {
   readonly name: string
   readonly title: string
+  /** What an operation is, in the plural. */
   readonly unit: string
   readonly nodeCount: number
   readonly partitionCount: number
   readonly hasFloor: boolean
-  /** For Trimaran only. */
+  /** True if the published run measures only Trimaran. */
+  readonly skipsKafka?: boolean
+  /** For Trimaran only. They need a new process. */
   readonly settings?: Settings
   connect(target: Target): Promise<Client[]>
 }
@@ -74,7 +77,7 @@ const connectEach = (
 const writers = (target: Target, count: number): Promise<Client[]> =>
   connectEach(target, count, index => {
     const requests = partitionsOf(target, index).map(partition => [partition])
-    return producer(topic, requests, buildBatch(1, valueBytes))
+    return producer(target.topic, requests, buildBatch(1, valueBytes))
   })
 
 const newProducerId = (target: Target): Promise<number> =>
@@ -90,7 +93,7 @@ const idempotentWriters = (target: Target): Promise<Client[]> =>
   connectEach(target, clientCount, async index => {
     const producerId = target.isFloor ? index : await newProducerId(target)
     const batch = buildBatch(1, valueBytes, producerId)
-    return idempotentProducer(topic, partitionsOf(target, index), batch)
+    return idempotentProducer(target.topic, partitionsOf(target, index), batch)
   })
 
 const wideWriters = (target: Target): Promise<Client[]> =>
@@ -103,7 +106,7 @@ const wideWriters = (target: Target): Promise<Client[]> =>
         at => ((first + turn) * batchesPerWideRequest + at) % length,
       ),
     )
-    return producer(topic, requests, buildBatch(1, valueBytes))
+    return producer(target.topic, requests, buildBatch(1, valueBytes))
   })
 
 /** The first request creates the offsets topic, and the coordinator then has to load it. */
@@ -121,13 +124,13 @@ const untilCoordinated = (target: Target, groupId: string): Promise<boolean> =>
 const committers = (target: Target): Promise<Client[]> =>
   connectEach(target, clientCount, async index => {
     if (!target.isFloor) await untilCoordinated(target, `group-${index}`)
-    return committer(`group-${index}`, topic, target.leaders.length)
+    return committer(`group-${index}`, target.topic, target.leaders.length)
   })
 
 const fetchResponseBytesMax = 2 * 1024 * 1024
 
 async function tailingConsumers(target: Target): Promise<Client[]> {
-  const scriptOf = (index: number): Script => consumer(topic, index % target.leaders.length)
+  const scriptOf = (index: number): Script => consumer(target.topic, index % target.leaders.length)
   return [
     ...(await connectEach(target, clientCount, scriptOf, fetchResponseBytesMax)),
     ...(await writers(target, 1)).map(({ wire, script }) => ({ wire, script, isBackground: true })),
@@ -137,21 +140,22 @@ async function tailingConsumers(target: Target): Promise<Client[]> {
 async function oldRecordConsumers(target: Target, softwareName: string): Promise<Client[]> {
   const { recordCount, readCount, writtenCount } = oldBatches
   const batch = buildBatch(recordCount, oldBatches.valueBytes)
-  const scriptOf = (index: number): Script => consumer(topic, index, readCount * recordCount)
+  const scriptOf = (index: number): Script => consumer(target.topic, index, readCount * recordCount)
   const clients = await connectEach(target, target.leaders.length, scriptOf, fetchResponseBytesMax)
   await Promise.all(
     clients.map(async ({ wire }, partition) => {
       let count = 0
       await wire.run(introduction(softwareName), () => false)
-      await wire.run(producer(topic, [[partition]], batch), () => ++count < writtenCount)
+      await wire.run(producer(target.topic, [[partition]], batch), () => ++count < writtenCount)
     }),
   )
   return clients
 }
 
-const small = { unit: 'request', nodeCount: 1, partitionCount: 6, hasFloor: true }
+const small = { unit: 'requests', nodeCount: 1, partitionCount: 6, hasFloor: true }
 const reads = { ...small, unit: 'MB', hasFloor: false }
 
+/** In run order. Loads that can share their processes are adjacent. */
 export const loads: readonly Load[] = [
   {
     ...small,
@@ -159,30 +163,40 @@ export const loads: readonly Load[] = [
     title: '32 writers',
     connect: target => writers(target, clientCount),
   },
-  { ...small, name: 'one-writer', title: 'One writer', connect: target => writers(target, 1) },
+  { ...small, name: 'one-writer', title: 'one writer', connect: target => writers(target, 1) },
   { ...small, name: 'idempotent', title: '32 idempotent writers', connect: idempotentWriters },
   { ...small, name: 'commits', title: '32 groups that commit offsets', connect: committers },
   {
     ...small,
     name: 'tail',
     title: '32 consumers that follow one writer',
-    unit: 'fetch',
+    unit: 'fetches',
     hasFloor: false,
     connect: tailingConsumers,
   },
   {
     ...reads,
+    name: 'old-trusting',
+    title: 'old records, for a client that does not verify checksums',
+    connect: target => oldRecordConsumers(target, 'librdkafka'),
+  },
+  ...[30, 500, 5000].map(partitionCount => ({
+    name: `partitions-${partitionCount}`,
+    title: `wide requests, ${partitionCount.toLocaleString('en-US')} partitions`,
+    unit: 'batches',
+    nodeCount: 1,
+    partitionCount,
+    hasFloor: false,
+    skipsKafka: true,
+    connect: wideWriters,
+  })),
+  {
+    ...reads,
     name: 'old-verifying',
-    title: 'Old records, for a client that verifies checksums',
+    title: 'old records, for a client that verifies checksums',
     // This makes every record older than the verification window, without a wait.
     settings: { 'zero.copy.verify.interval.ms': '1' },
     connect: target => oldRecordConsumers(target, 'kgo'),
-  },
-  {
-    ...reads,
-    name: 'old-trusting',
-    title: 'Old records, for a client that does not verify checksums',
-    connect: target => oldRecordConsumers(target, 'librdkafka'),
   },
   {
     ...small,
@@ -190,15 +204,7 @@ export const loads: readonly Load[] = [
     title: '32 writers, three nodes on one core',
     nodeCount: 3,
     hasFloor: false,
+    skipsKafka: true,
     connect: target => writers(target, clientCount),
   },
-  ...[30, 500, 5000].map(partitionCount => ({
-    name: `partitions-${partitionCount}`,
-    title: `8 writers of ${batchesPerWideRequest} batches per request, ${partitionCount} partitions`,
-    unit: 'batch',
-    nodeCount: 1,
-    partitionCount,
-    hasFloor: false,
-    connect: wideWriters,
-  })),
 ]

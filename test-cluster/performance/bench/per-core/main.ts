@@ -1,29 +1,20 @@
 /** Measures how much work a broker does on one core, while the load runs on another. */
-import { existsSync, mkdtempSync, readFileSync, realpathSync, rmSync } from 'node:fs'
+import { existsSync, mkdtempSync, realpathSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { parseArgs } from 'node:util'
-import { must } from '@trimaran/common'
 import { allocatePorts } from '@trimaran/test-support/ports'
-import { runOk } from '../../../support/run.ts'
 import { buildPackage, buildRelease, findRelease, root } from '../builds.ts'
 import { absent, format, formatRatio, formatSpread, medianOf } from '../figures.ts'
 import { installKafka } from '../kafka.ts'
 import { UsageError } from '../options.ts'
+import type { Side } from '../results.ts'
 import { type Load, loads } from './loads.ts'
-import { measureLoad, type Sample } from './measure.ts'
-import {
-  floorServer,
-  kafkaServers,
-  portsPerSide,
-  type ServerOptions,
-  type Servers,
-  trimaranServers,
-} from './servers.ts'
-
-const allSides = ['current', 'release', 'kafka', 'floor']
+import { defaultTiming, measureLoad, type Sample } from './measure.ts'
+import { allSides, PinnedServers, portsPerSide } from './servers.ts'
 
 const usage = `Pins a broker to one core and a load of prebuilt requests to another. Requires Linux.
+The results are not saved. The main benchmark publishes these loads as the workloads per-core-*.
 
   npm run bench -- --per-core [options]
 
@@ -34,9 +25,9 @@ const usage = `Pins a broker to one core and a load of prebuilt requests to anot
   --release COMMIT|DIR Add the build of a commit or of a checkout, or a copy of generated/.
   --sync               Sync before each acknowledgement, which is Trimaran's default on one machine.
   --override KEY=VALUE Change a setting of the Trimaran nodes. Can be repeated.
-  --seconds N          The duration of a round (5).
-  --warm-up N          The seconds of load before the first round (10).
-  --rounds N           The number of rounds, in which the sides alternate (3).
+  --seconds N          The duration of a round (${defaultTiming.seconds}).
+  --warm-up N          The seconds of load on a new process (${defaultTiming.warmUpSeconds}). Further loads get half.
+  --rounds N           The number of rounds, in which the sides alternate (${defaultTiming.rounds}).
   --profile DIR        Save a CPU profile of each Trimaran node, from an additional round.
   --port PORT          The first of the ${allSides.length * portsPerSide} ports that the servers use.
 
@@ -46,13 +37,13 @@ ${loads.map(({ name, title }) => `  ${name.padEnd(20)} ${title}`).join('\n')}
 Exits with code 1 if a response is wrong, and 2 on a usage error.
 `
 
-function parseList(flag: string, text: string, valid: readonly string[]): string[] {
-  const unknown = text.split(',').find(name => !valid.includes(name))
-  if (unknown === undefined) return text.split(',')
+function parseList<T extends string>(flag: string, text: string, valid: readonly T[]): T[] {
+  const unknown = text.split(',').find(name => !valid.includes(name as T))
+  if (unknown === undefined) return text.split(',') as T[]
   throw new Error(`Unknown ${flag} value "${unknown}". Valid values: ${valid.join(', ')}.`)
 }
 
-function parsePositive(flag: string, text: string): number {
+function parsePositive(flag: string, text: string | number): number {
   if (Number(text) > 0 && Number(text) < Infinity) return Number(text)
   throw new Error(`${flag} must be a positive number, got "${text}".`)
 }
@@ -83,9 +74,9 @@ function parseOptions(args: string[]) {
       release,
       isSynced: values.sync,
       overrides: Object.fromEntries((values.override ?? []).map(parseOverride)),
-      seconds: parsePositive('--seconds', values.seconds ?? '5'),
-      warmUpSeconds: parsePositive('--warm-up', values['warm-up'] ?? '10'),
-      rounds: parsePositive('--rounds', values.rounds ?? '3'),
+      seconds: parsePositive('--seconds', values.seconds ?? defaultTiming.seconds),
+      warmUpSeconds: parsePositive('--warm-up', values['warm-up'] ?? defaultTiming.warmUpSeconds),
+      rounds: parsePositive('--rounds', values.rounds ?? defaultTiming.rounds),
       profileDirectory: values.profile,
       port: port === undefined ? undefined : parsePositive('--port', port),
       help: values.help,
@@ -95,39 +86,12 @@ function parseOptions(args: string[]) {
   }
 }
 
-/** Returns the first and the last core that this process may use. */
-function chooseCores(): { readonly loadCore: number; readonly brokerCore: number } {
-  const status = readFileSync('/proc/self/status', 'utf8')
-  const cores = /^Cpus_allowed_list:\s*(.+)$/m.exec(status)?.[1]?.split(/[,-]/) ?? []
-  if (cores.length < 2) throw new Error('the per-core benchmark needs two cores')
-  return { loadCore: Number(cores[0]), brokerCore: Number(cores.at(-1)) }
-}
-
 async function buildOf(name: string): Promise<string> {
   if (existsSync(join(name, 'main.js')) && existsSync(join(name, 'bin/trimaran')))
     return resolve(name)
   const release = findRelease(name)
   if (release !== null) return buildRelease(release)
   throw new UsageError(`Invalid --release value "${name}": expected a commit, checkout or build.`)
-}
-
-type ServersOf = (load: Load, options: ServerOptions) => Servers
-
-async function prepareSide(
-  side: string,
-  { release, overrides }: ReturnType<typeof parseOptions>,
-  parent: string,
-  port: number,
-): Promise<ServersOf> {
-  if (side === 'floor') return (_, options) => floorServer(options)
-  if (side === 'kafka') {
-    const kafka = await installKafka(parent, port)
-    return (_, options) => kafkaServers(kafka, options)
-  }
-  const built = await (side === 'current'
-    ? buildPackage(root)
-    : buildOf(must(release, 'a release')))
-  return (load, options) => trimaranServers(built, options, { ...load.settings, ...overrides })
 }
 
 function formatTable({ title, unit }: Load, results: ReadonlyMap<string, Sample[]>): string {
@@ -141,7 +105,7 @@ function formatTable({ title, unit }: Load, results: ReadonlyMap<string, Sample[
     format(Math.round(100 * medianOf(column(side, 'loadShare'))), '%'),
     formatRatio(column(side, 'processMicros'), column('current', 'processMicros')),
   ])
-  const header = [title, `${unit}/s`, `CPU µs/${unit}`, 'event loop', 'load CPU', 'CPU ÷ current']
+  const header = [title, `${unit}/s`, 'CPU µs each', 'event loop', 'load CPU', 'CPU ÷ current']
   const lines = [header, header.map((_, index) => (index === 0 ? '---' : '---:')), ...rows]
   return `${lines.map(cells => `| ${cells.join(' | ')} |`).join('\n')}\n\n`
 }
@@ -152,36 +116,28 @@ export async function runPerCore(args: string[]): Promise<number> {
     process.stdout.write(usage)
     return 0
   }
-  const { loadCore, brokerCore: core } = chooseCores()
-  const firstPort = options.port ?? (await allocatePorts())
+  const { sides, release, isSynced, overrides } = options
+  const port = options.port ?? (await allocatePorts())
   const directory = realpathSync(mkdtempSync(join(tmpdir(), 'trimaran-bench-')))
   const interrupted = Promise.withResolvers<never>()
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'])
     process.once(signal, () => interrupted.reject(new Error(`interrupted by ${signal}`)))
-  const remove = (path: string): void => rmSync(path, { recursive: true, force: true })
+  let pinned: PinnedServers | undefined
   try {
-    const factories = new Map<string, ServersOf>()
-    for (const side of options.sides)
-      factories.set(side, await prepareSide(side, options, directory, firstPort))
-    await runOk('taskset', ['--all-tasks', '-cp', String(loadCore), String(process.pid)])
+    const packages = new Map<Side, string>()
+    if (sides.includes('current')) packages.set('current', await buildPackage(root))
+    if (sides.includes('release') && release !== undefined)
+      packages.set('release', await buildOf(release))
+    const kafka = sides.includes('kafka') ? await installKafka(directory, port) : null
+    pinned = new PinnedServers({ directory, port, packages, kafka, isSynced, overrides })
     for (const load of options.loads) {
-      const parent = mkdtempSync(join(directory, 'load-'))
-      const shared = { nodeCount: load.nodeCount, core, parent, isSynced: options.isSynced }
-      const sides = new Map<string, Servers>()
-      for (const [side, serversOf] of factories) {
-        const port = firstPort + allSides.indexOf(side) * portsPerSide
-        if (side !== 'floor' || load.hasFloor) sides.set(side, serversOf(load, { ...shared, port }))
-      }
-      try {
-        const results = await Promise.race([measureLoad(load, sides, options), interrupted.promise])
-        process.stdout.write(formatTable(load, results))
-      } finally {
-        await Promise.all([...sides.values()].map(servers => servers.stop()))
-        remove(parent)
-      }
+      const measuring = measureLoad(load, pinned, sides, options)
+      const runs = await Promise.race([measuring, interrupted.promise])
+      process.stdout.write(formatTable(load, new Map(runs.map(run => [run.side, run.samples]))))
     }
     return 0
   } finally {
-    remove(directory)
+    await pinned?.stop()
+    rmSync(directory, { recursive: true, force: true })
   }
 }

@@ -3,10 +3,13 @@ import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { must } from '@trimaran/common'
 import { apis } from '@trimaran/protocol'
+import { runOk } from '../../../support/run.ts'
+import { untilIdle } from '../background-load.ts'
 import { createTopic, describeTopic, poll, untilHealthy, withConnection } from '../client.ts'
 import { cpuTimeMs, jitTimeMs, mainThreadTimeMs, sum } from '../processes.ts'
-import { type Client, type Load, type Target, topic } from './loads.ts'
-import type { Servers } from './servers.ts'
+import type { SideOrFloor } from '../results.ts'
+import type { Client, Load, Target } from './loads.ts'
+import type { PinnedServers, Servers } from './servers.ts'
 
 export interface Sample {
   readonly perSecond: number
@@ -16,24 +19,47 @@ export interface Sample {
   readonly loopMicros: number
   /** The share of its core that the load has used. Near 1, it limits the rate. */
   readonly loadShare: number
+  /** The share of the core that Kafka's JIT compilers have used. */
+  readonly jitShare: number
 }
 
 export interface Timing {
   readonly seconds: number
+  /** For a new process. One that has served another load gets a part of this. */
   readonly warmUpSeconds: number
   readonly rounds: number
-  readonly profileDirectory: string | undefined
+  readonly profileDirectory?: string | undefined
 }
 
-/** Kafka is warm once its JIT compiler takes less than this share of an interval. */
-const kafkaWarmUp = { jitShareMax: 0.03, intervalSeconds: 5, intervalsMax: 36 }
+/** The speed of a shared machine drifts, which many short rounds spread evenly over the sides. */
+export const defaultTiming = { seconds: 0.75, warmUpSeconds: 12, rounds: 7 }
 
-async function createTarget(side: string, servers: Servers, load: Load): Promise<Target> {
+const warmUpShares = { reused: 1 / 2, floor: 1 / 6 }
+/** Kafka is warm once its JIT compilers take less than this share of two intervals in a row. */
+const kafkaWarmUp = { jitShareMax: 0.03, intervalSeconds: 2, secondsMax: { new: 100, reused: 24 } }
+const profileSecondsMin = 3
+const firstResponseMsMax = 30_000
+const syncTimeoutMs = 300_000
+
+interface SideRun {
+  readonly side: SideOrFloor
+  readonly servers: Servers
+  readonly clients: readonly Client[]
+  readonly samples: Sample[]
+  warmUpSeconds: number
+}
+
+async function createTarget(
+  side: SideOrFloor,
+  servers: Servers,
+  topic: string,
+  load: Load,
+): Promise<Target> {
   const { addresses } = servers
   const { partitionCount: partitions, nodeCount: replicationFactor } = load
   if (side === 'floor') {
     const leaders = Array.from({ length: partitions }, () => must(addresses[0], 'an address'))
-    return { leaders, isFloor: true }
+    return { topic, leaders, isFloor: true }
   }
   await untilHealthy(addresses)
   await withConnection(addresses, admin =>
@@ -48,12 +74,12 @@ async function createTarget(side: string, servers: Servers, load: Load): Promise
   )
   const layout = must(layouts[0], 'the layout of the topic')
   const leaders = layout.leaders.map(id => must(layout.addresses.get(id), 'a leader'))
-  await untilLeading({ leaders, isFloor: false })
-  return { leaders, isFloor: false }
+  await untilLeading({ topic, leaders, isFloor: false })
+  return { topic, leaders, isFloor: false }
 }
 
 /** A broker lists a partition before it has created its log. */
-async function untilLeading({ leaders }: Target): Promise<void> {
+async function untilLeading({ topic, leaders }: Target): Promise<void> {
   for (const address of new Set(leaders)) {
     const partitions = leaders.flatMap((leader, partitionIndex) =>
       leader === address ? [{ partitionIndex, timestamp: -1 }] : [],
@@ -72,17 +98,21 @@ async function untilLeading({ leaders }: Target): Promise<void> {
   }
 }
 
-async function runRound(
-  { pids }: Servers,
-  clients: readonly Client[],
-  seconds: number,
-): Promise<Sample> {
+async function runRound({ side, servers, clients }: SideRun, seconds: number): Promise<Sample> {
+  const { pids } = servers
+  const readJitMs = (): number => (side === 'kafka' ? sum(pids.map(jitTimeMs)) : 0)
+  const jitBeforeMs = readJitMs()
   const readCpuMs = () => [sum(pids.map(cpuTimeMs)), sum(pids.map(mainThreadTimeMs))] as const
   const [before, loadBefore, startMs] = [readCpuMs(), process.cpuUsage(), performance.now()]
-  const { promise: ended, resolve: end } = Promise.withResolvers<void>()
+  const { promise: ended, resolve: end, reject: fail } = Promise.withResolvers<void>()
   let operations = 0
   let isRunning = true
-  const timer = setTimeout(end, seconds * 1000)
+  // Without a warm-up, the first response can take longer than a round.
+  const timer = setInterval(() => {
+    if (operations > 0) end()
+    else if (performance.now() - startMs > firstResponseMsMax)
+      fail(new Error(`${side} completed no operation within ${firstResponseMsMax} ms`))
+  }, seconds * 1000)
   const running = Promise.all(
     clients.map(({ wire, script, isBackground }) =>
       wire.run(script, count => {
@@ -93,7 +123,7 @@ async function runRound(
   )
   await Promise.race([ended, running]).finally(() => {
     isRunning = false
-    clearTimeout(timer)
+    clearInterval(timer)
   })
   const [after, elapsedMs] = [readCpuMs(), performance.now() - startMs]
   const { user, system } = process.cpuUsage(loadBefore)
@@ -102,20 +132,29 @@ async function runRound(
     processMicros: ((after[0] - before[0]) * 1000) / operations,
     loopMicros: ((after[1] - before[1]) * 1000) / operations,
     loadShare: (user + system) / 1000 / elapsedMs,
+    jitShare: (readJitMs() - jitBeforeMs) / elapsedMs,
   }
   await running
   return sample
 }
 
-async function warmUpKafka(servers: Servers, clients: readonly Client[]): Promise<void> {
-  const { jitShareMax, intervalSeconds, intervalsMax } = kafkaWarmUp
-  const readJitMs = (): number => sum(servers.pids.map(jitTimeMs))
-  for (let interval = 0; interval < intervalsMax; interval++) {
-    const beforeMs = readJitMs()
-    await runRound(servers, clients, intervalSeconds)
-    if (readJitMs() - beforeMs < jitShareMax * intervalSeconds * 1000) return
+/** V8 compiles on the pinned core too, so every side gets the same minimum. */
+async function warmUp(run: SideRun, secondsIfNew: number, isNew: boolean): Promise<void> {
+  const share = run.side === 'floor' ? warmUpShares.floor : isNew ? 1 : warmUpShares.reused
+  const secondsMin = secondsIfNew * share
+  if (secondsMin === 0) return
+  if (run.side !== 'kafka') {
+    await runRound(run, (run.warmUpSeconds = secondsMin))
+    return
   }
-  throw new Error(`Kafka was still compiling after ${intervalsMax * intervalSeconds} s of load`)
+  const { jitShareMax, intervalSeconds, secondsMax } = kafkaWarmUp
+  const limit = secondsMax[isNew ? 'new' : 'reused']
+  let warmIntervals = 0
+  while (run.warmUpSeconds < Math.max(secondsMin, warmIntervals < 2 ? limit : 0)) {
+    const { jitShare } = await runRound(run, intervalSeconds)
+    warmIntervals = jitShare < jitShareMax ? warmIntervals + 1 : 0
+    run.warmUpSeconds += intervalSeconds
+  }
 }
 
 async function saveProfile(url: string, seconds: number, file: string): Promise<void> {
@@ -124,35 +163,57 @@ async function saveProfile(url: string, seconds: number, file: string): Promise<
   writeFileSync(file, await response.text())
 }
 
-/** Launches the servers, and returns the samples of each side. The caller stops the servers. */
+async function saveProfiles(run: SideRun, seconds: number, directory: string, load: Load) {
+  if (run.servers.httpUrls === undefined) return
+  mkdirSync(directory, { recursive: true })
+  const downloads = run.servers.httpUrls.map((url, index) =>
+    saveProfile(url, seconds, join(directory, `${load.name}-${run.side}-${index + 1}.cpuprofile`)),
+  )
+  await Promise.all([...downloads, runRound(run, seconds + 0.5)])
+}
+
+const pinTo = (cores: number | string) =>
+  runOk('taskset', ['--all-tasks', '-cp', String(cores), String(process.pid)])
+
+/** Returns the samples of each side. The servers keep running for the next load. */
 export async function measureLoad(
   load: Load,
-  sides: ReadonlyMap<string, Servers>,
+  pinned: PinnedServers,
+  sides: readonly SideOrFloor[],
   { seconds, warmUpSeconds, rounds, profileDirectory }: Timing,
-): Promise<Map<string, Sample[]>> {
-  const runs: { side: string; servers: Servers; clients: Client[]; samples: Sample[] }[] = []
+): Promise<readonly SideRun[]> {
+  const runs: SideRun[] = []
+  await pinTo(pinned.cores.load)
   try {
-    for (const [side, servers] of sides) {
-      await servers.launch()
-      const clients = await load.connect(await createTarget(side, servers, load))
-      runs.push({ side, servers, clients, samples: [] })
-      if (side === 'kafka') await warmUpKafka(servers, clients)
-      await runRound(servers, clients, warmUpSeconds)
+    await pinned.clearFor(load)
+    for (const side of sides) {
+      if (side === 'floor' && !load.hasFloor) continue
+      const { servers, topic, isNew } = await pinned.use(side, load)
+      const clients = await load.connect(await createTarget(side, servers, topic, load))
+      const run = { side, servers, clients, samples: [], warmUpSeconds: 0 }
+      runs.push(run)
+      await warmUp(run, warmUpSeconds * load.nodeCount, isNew)
     }
-    for (let round = 0; round < rounds; round++)
-      for (const { servers, clients, samples } of runs)
-        samples.push(await runRound(servers, clients, seconds))
-    for (const { side, servers, clients } of runs) {
-      if (profileDirectory === undefined || servers.httpUrls === undefined) continue
-      mkdirSync(profileDirectory, { recursive: true })
-      const prefix = join(profileDirectory, `${load.name}-${side}`)
-      const downloads = servers.httpUrls.map((url, index) =>
-        saveProfile(url, Math.ceil(seconds), `${prefix}-${index + 1}.cpuprofile`),
-      )
-      await Promise.all([...downloads, runRound(servers, clients, Math.ceil(seconds) + 0.5)])
+    // The kernel would otherwise write the data of the warm-up during the rounds.
+    await runOk('sync', ['-f', pinned.directory], { timeoutMs: syncTimeoutMs })
+    for (let round = 0; round < rounds; round++) {
+      const first = round % runs.length
+      for (const run of [...runs.slice(first), ...runs.slice(0, first)]) {
+        await untilIdle(pinned.pids)
+        run.samples.push(await runRound(run, seconds))
+      }
     }
-    return new Map(runs.map(({ side, samples }) => [side, samples]))
+    if (profileDirectory !== undefined)
+      for (const run of runs)
+        await saveProfiles(
+          run,
+          Math.max(profileSecondsMin, Math.ceil(seconds)),
+          profileDirectory,
+          load,
+        )
+    return runs
   } finally {
     for (const { wire } of runs.flatMap(({ clients }) => clients)) wire.close()
+    await pinTo(pinned.cores.all)
   }
 }

@@ -1,5 +1,5 @@
 /** Starts the servers under test, with all of their threads on one core. */
-import { mkdtempSync } from 'node:fs'
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { must } from '@trimaran/common'
 import { clusterId, writeProperties } from '../../../faults/differential/cluster.ts'
@@ -7,16 +7,20 @@ import type { Settings } from '../../../support/cli-cluster.ts'
 import { findListener } from '../../../support/proc.ts'
 import { isolatedEnvironment, Running } from '../../../support/run.ts'
 import { loopbackHost } from '../../../support/test-network.ts'
-import { type Address, poll } from '../client.ts'
-import { sharedSettings } from '../cluster.ts'
+import { type Address, deleteTopic, poll } from '../client.ts'
+import { harnessSettings, sharedSettings } from '../cluster.ts'
 import { KafkaCluster, type KafkaInstallation } from '../kafka.ts'
+import type { Side, SideOrFloor } from '../results.ts'
+import type { Load } from './loads.ts'
+
+export const allSides: readonly SideOrFloor[] = ['current', 'release', 'kafka', 'floor']
 
 /** A side uses up to three ports each for clients, for its quorum and for HTTP. */
 export const portsPerSide = 10
 const quorumPortOffset = 3
 const httpPortOffset = 6
 
-export interface ServerOptions {
+interface ServerOptions {
   readonly nodeCount: number
   readonly port: number
   readonly core: number
@@ -72,7 +76,7 @@ class NodeServers implements Servers {
   }
 }
 
-export function floorServer(options: ServerOptions): Servers {
+function floorServer(options: ServerOptions): Servers {
   const file = join(mkdtempSync(join(options.parent, 'floor-')), 'log')
   const mode = options.isSynced ? ['sync'] : []
   const program = join(import.meta.dirname, 'floor.ts')
@@ -80,18 +84,16 @@ export function floorServer(options: ServerOptions): Servers {
 }
 
 /** `built` is the directory of a built package. */
-export function trimaranServers(built: string, options: ServerOptions, extra: Settings): Servers {
+function trimaranServers(built: string, options: ServerOptions, extra: Settings): Servers {
   const { nodeCount, port, isSynced } = options
   const directory = mkdtempSync(join(options.parent, 'trimaran-'))
   const indexes = Array.from({ length: nodeCount }, (_, index) => index)
   const quorumAddress = (index: number): string => `${host}:${port + quorumPortOffset + index}`
   const httpAddress = (index: number): string => `${host}:${port + httpPortOffset + index}`
-  // Nodes that share a machine sync by default, unless this is set.
-  const { 'log.flush.interval.messages': _, ...defaults } = sharedSettings
   const commands = indexes.map(index => {
     const file = join(directory, `${index + 1}.properties`)
     writeProperties(file, {
-      ...(isSynced ? defaults : sharedSettings),
+      ...(isSynced ? harnessSettings : sharedSettings),
       'node.id': index + 1,
       'process.roles': 'broker,controller',
       'controller.quorum.voters': indexes.map(at => `${at + 1}@${quorumAddress(at)}`).join(),
@@ -108,10 +110,108 @@ export function trimaranServers(built: string, options: ServerOptions, extra: Se
   return Object.assign(new NodeServers(options, commands), { httpUrls })
 }
 
-export function kafkaServers(kafka: KafkaInstallation, options: ServerOptions): Servers {
+function kafkaServers(kafka: KafkaInstallation, options: ServerOptions): Servers {
   const { nodeCount: nodes, port, parent, core } = options
   const pinnedHost = { ...loopbackHost, launcher: ['taskset', '-c', String(core)] }
   const settings = syncSettings(options)
   const layout = { nodes, port, quorumPortOffset, parent }
   return new KafkaCluster(kafka, { ...layout, settings, hostOf: () => pinnedHost })
+}
+
+/** Returns the cores that this process may use: all of them, the first and the last. */
+function chooseCores() {
+  const status = readFileSync('/proc/self/status', 'utf8')
+  const all = /^Cpus_allowed_list:\s*(.+)$/m.exec(status)?.[1] ?? ''
+  const bounds = all.split(/[,-]/)
+  if (bounds.length < 2) throw new Error('the per-core benchmark needs two cores')
+  return { all, load: Number(bounds[0]), broker: Number(bounds.at(-1)) }
+}
+
+interface Setup {
+  readonly directory: string
+  readonly port: number
+  /** The directory of each Trimaran side's built package. */
+  readonly packages: ReadonlyMap<Side, string>
+  readonly kafka: KafkaInstallation | null
+  readonly isSynced: boolean
+  /** For Trimaran only. */
+  readonly overrides: Settings
+}
+
+interface Launched {
+  readonly servers: Servers
+  readonly parent: string
+  /** The servers can serve every load with the same key. */
+  readonly key: string
+  topic: string
+}
+
+/** Keeps each side's servers from one load to the next, so that they warm up only once. */
+export class PinnedServers {
+  readonly cores = chooseCores()
+  readonly directory: string
+  readonly #setup: Setup
+  readonly #launched = new Map<SideOrFloor, Launched>()
+  #topicCount = 0
+
+  constructor(setup: Setup) {
+    this.directory = setup.directory
+    this.#setup = setup
+  }
+
+  get pids(): readonly number[] {
+    return [...this.#launched.values()].flatMap(({ servers }) => servers.pids)
+  }
+
+  /** Removes the data of earlier loads, and the servers that this load cannot use. */
+  async clearFor(load: Load): Promise<void> {
+    for (const [side, launched] of this.#launched) {
+      if (launched.key !== keyOf(side, load)) await this.#stop(side)
+      else if (launched.topic !== '') await deleteTopic(launched.servers.addresses, launched.topic)
+      launched.topic = ''
+    }
+  }
+
+  /** Returns the side's running servers, and the name for the load's topic. */
+  async use(side: SideOrFloor, load: Load) {
+    const topic = `load${++this.#topicCount}`
+    const launched = this.#launched.get(side)
+    if (launched !== undefined) {
+      launched.topic = topic
+      return { servers: launched.servers, topic, isNew: false }
+    }
+    const parent = mkdtempSync(join(this.directory, 'pinned-'))
+    const servers = this.#create(side, load, parent)
+    this.#launched.set(side, { servers, parent, key: keyOf(side, load), topic })
+    await servers.launch()
+    return { servers, topic, isNew: true }
+  }
+
+  async stop(): Promise<void> {
+    await Promise.all(allSides.map(side => this.#stop(side)))
+  }
+
+  #create(side: SideOrFloor, { nodeCount, settings }: Load, parent: string): Servers {
+    const { packages, kafka, isSynced, overrides } = this.#setup
+    const port = this.#setup.port + allSides.indexOf(side) * portsPerSide
+    const options = { nodeCount, port, core: this.cores.broker, parent, isSynced }
+    if (side === 'floor') return floorServer(options)
+    if (side === 'kafka') return kafkaServers(must(kafka, 'Kafka'), options)
+    const built = must(packages.get(side), `the package of ${side}`)
+    return trimaranServers(built, options, { ...settings, ...overrides })
+  }
+
+  async #stop(side: SideOrFloor): Promise<void> {
+    const launched = this.#launched.get(side)
+    if (launched === undefined) return
+    this.#launched.delete(side)
+    await launched.servers.stop()
+    rmSync(launched.parent, { recursive: true, force: true })
+  }
+}
+
+/** The floor cannot delete its data, so each load has a new one. */
+function keyOf(side: SideOrFloor, { name, nodeCount, settings }: Load): string {
+  if (side === 'floor') return name
+  return JSON.stringify([nodeCount, side === 'kafka' ? null : settings])
 }

@@ -13,7 +13,7 @@ import { cpuTimeMs, mainThreadTimeMs } from '../processes.ts'
 import { checkTargets, publish, textReport } from '../report.ts'
 import { assertSameSetup, loadResults, readConditions, type Results } from '../results.ts'
 import { runWorkload, type Workload } from '../runner.ts'
-import { selectTargets } from '../targets.ts'
+import { targets } from '../targets.ts'
 import { Testbed } from '../testbed.ts'
 import { workloads } from '../workloads.ts'
 
@@ -31,7 +31,7 @@ const result = {
 }
 const results: Results = {
   conditions: readConditions(),
-  release: '565b1ec0',
+  release: '0a701700',
   kafka: '4.3.1',
   isSmoke: false,
   workloads: { produce: result, start: result, backlog: { ...result, error: 'disk full' } },
@@ -53,16 +53,21 @@ test.each([
   expect(() => parseOptions(args.split(' '))).toThrow(UsageError)
 })
 
-test('a default run covers every target, and repeats all but the longest round', () => {
+test('a default run covers the main targets, and repeats all but the longest round', () => {
   const names = parseOptions([]).workloads.map(({ name }) => name)
-  expect(selectTargets('565b1ec0').filter(([name]) => !names.includes(name))).toEqual([])
+  const omitted = targets.filter(([name, , side]) => side !== 'release' && !names.includes(name))
+  expect(omitted.map(([name]) => name).filter(name => !name.startsWith('large-'))).toEqual([
+    'tls',
+    'tailing',
+  ])
   expect(workloads.filter(({ rounds }) => rounds < 3)).toMatchObject([{ name: 'long-produce' }])
 })
 
 test('targets compare medians, and the terminal shows misses and failures', () => {
   expect(checkTargets(results)).toMatchObject([
-    { name: 'start', actual: 100 / 777, required: 0.7, isMet: true },
+    { name: 'backlog', side: 'kafka', isMet: false },
     { name: 'produce', side: 'kafka', actual: 0.5, isMet: false },
+    { name: 'start', actual: 100 / 777, required: 1.1, isMet: true },
     { name: 'produce', side: 'release', required: 0.9, isMet: false },
     { name: 'backlog', side: 'release', isMet: false },
   ])
@@ -102,7 +107,7 @@ test('the pages show wins and losses, but no release, target or failed workload'
     const text = readFileSync(join(directory, page), 'utf8')
     expect(text).toMatch(/bulk produce \| 100 MB\/s.*2\.00 × worse/)
     expect(text).toMatch(/acknowledgement \| 100 ms.*2\.00 × better/)
-    expect(text).not.toMatch(/\b777\b|565b1ec|MISSED|disk full|60 s \| 100/)
+    expect(text).not.toMatch(/\b777\b|0a70170|MISSED|disk full|60 s \| 100/)
   }
   expect(() => publish(directory, { ...results, isSmoke: true })).toThrow('--smoke')
 })

@@ -27,8 +27,17 @@ const results = {
     'wide-produce': measured({ value: 100_400 }, { value: 200_400 }),
     'wide-latency': measured({ value: 1, p99: 30 }, { value: 2, p99: 10 }),
     'long-produce': measured({ value: 100, stall: 400 }, { value: 100, stall: 200 }, 1),
-    'partitions-30': measured({ value: 1, eventLoop: 2 }),
-    'partitions-500': measured({ value: 1, eventLoop: 2.5 }),
+    'synced-wide-produce': measured({ value: 150_000 }, { value: 50_000 }),
+    'per-core-writers': {
+      samples: {
+        current: repeat({ value: 60_000, eventLoop: 15 }, 7),
+        kafka: repeat({ value: 30_000 }, 7),
+        floor: repeat({ value: 90_000 }, 7),
+      },
+      warmUpSeconds: {},
+    },
+    'per-core-partitions-30': measured({ value: 1, eventLoop: 2 }),
+    'per-core-partitions-5000': measured({ value: 1, eventLoop: 2.5 }),
   },
 }
 
@@ -42,14 +51,34 @@ test('the README shows the wide workloads, whatever their results', () => {
 test('the results show the longest stall and the cost of more partitions', () => {
   const tables = resultsMarkdown(results)
   expect(tables).toContain('longest stall | 400 ms | 200 ms | 2.00 × worse |')
-  expect(tables).toContain('| 2.5 µs/record (2.5–2.5) | 1.25 (1.25–1.25) |')
+  expect(tables).toContain('| 2.5 µs/batch |')
+  expect(tables).toContain('at 5,000 partitions ÷ at 30: 1.25 (1.25–1.25).')
+})
+
+test.each([readmeMarkdown, resultsMarkdown])('synced writes are compared twice (%#)', markdown => {
+  const [, defaults, synced] = markdown(results).split(/defaults against defaults|equal guarantees/)
+  expect(defaults).toMatch(/500 partitions \| 150,000 .* 200,000 .* 1\.33 × worse/)
+  expect(defaults).toContain('bulk produce | – | – | not measured')
+  expect(synced).toMatch(/^: both sync.*500 partitions \| 150,000 .* 50,000 .* 3\.00 × better/s)
+})
+
+test('the pages show the work per core, and the results show its floor', () => {
+  expect(readmeMarkdown(results)).toContain(
+    '| 60,000 requests/s | 30,000 requests/s | 2.00 × better',
+  )
+  expect(resultsMarkdown(results)).toContain(
+    '| 2.00 (2.00–2.00) | 90,000 (90,000–90,000) | 15 µs/request |',
+  )
 })
 
 test('targets use the published quotients', () => {
   expect(checkTargets(results)).toMatchObject([
+    { name: 'per-core-writers', actual: 2, isMet: true },
+    { name: 'per-core-partitions-5000', actual: 1.25, isMet: true },
     { name: 'wide-produce', actual: 0.5, isMet: false },
     { name: 'wide-latency', actual: 3, isMet: false },
-    { name: 'partitions-500', actual: 1.25, isMet: true },
+    { name: 'synced-wide-produce', side: 'wide-produce:kafka', actual: 0.75, isMet: true },
+    { name: 'synced-wide-produce', side: 'kafka', actual: 3, isMet: true },
   ])
 })
 
