@@ -5,7 +5,7 @@ import type {
   LogBounds,
   OffsetsLog,
 } from '@trimaran/coordinator'
-import { effectiveTopicConfig, type Image } from '@trimaran/metadata'
+import { effectiveTopicConfig, type Image, type TopicImage } from '@trimaran/metadata'
 import {
   errorCodes,
   type MarkerResult,
@@ -46,6 +46,11 @@ export class ReplicatedLog implements OffsetsLog {
   readonly #options: ReplicatedLogOptions
   #unsubscribe: (() => void) | undefined
   #stopped = false
+  /** Every request needs the topic, which is looked up again only if the topics have changed. */
+  #found: {
+    readonly topics: Image['topicsByName']
+    readonly topic?: TopicImage | undefined
+  } | null = null
   /** Every write needs the limit, which changes only with the metadata's configs. */
   #batchLimit: { readonly configs: Image['configs']; readonly maxMessageBytes: number } | null =
     null
@@ -69,7 +74,7 @@ export class ReplicatedLog implements OffsetsLog {
 
   /** Returns undefined while the topic does not exist. */
   get partitionCount(): number | undefined {
-    return this.#options.image().topicsByName.get(this.#topic)?.partitions.length
+    return this.#findTopic()?.partitions.length
   }
 
   stop(): void {
@@ -209,7 +214,13 @@ export class ReplicatedLog implements OffsetsLog {
   }
 
   #topicId(): TopicId | undefined {
-    return this.#options.image().topicsByName.get(this.#topic)?.id
+    return this.#findTopic()?.id
+  }
+
+  #findTopic(): TopicImage | undefined {
+    const topics = this.#options.image().topicsByName
+    if (this.#found?.topics !== topics) this.#found = { topics, topic: topics.get(this.#topic) }
+    return this.#found.topic
   }
 
   #leaderReplica(

@@ -242,7 +242,7 @@ test('OffsetFetch converts a snapshot of a large topic in several steps', async 
       },
     ],
   })
-  await runToCompletion(preparing)()
+  await groups.commitOffsets(runToCompletion(preparing), () => {})
   expect(storedOffsets().at(-1)).toBe(8)
   expect(convertedCount).toBe(64)
   const { topics } = await settles(cluster, response)

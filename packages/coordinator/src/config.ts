@@ -81,7 +81,7 @@ export const storedStringLengthMax = 10_900
 export const instanceIdLengthMax = 249
 
 /**
- * Limits the batches per partition, such as offset commits, that wait for replication. At about 1
+ * Limits the batches and offset commits per partition that wait for replication. At about 1
  * kB each, they use 10 MB while replicas are missing. With 5 ms replication latency, this allows
  * two million commits per second.
  */

@@ -7,7 +7,7 @@ import {
   type Random,
   type Steps,
 } from '@trimaran/common'
-import { errorCodes, type MarkerResult, type TransactionMarker } from '@trimaran/protocol'
+import { errorCodes, type MarkerResult, type TransactionMarker, Writer } from '@trimaran/protocol'
 import { type GroupConfig, storedStringLengthMax } from './config.ts'
 import { createOffsetDeleter } from './offset-deletions.ts'
 import {
@@ -22,15 +22,11 @@ import {
   heartbeat,
   leave,
   sync,
-  validateOffsetCommit,
   validateOffsetFetch,
-  validateTransactionalOffsetCommit,
-  commitError,
   deleteGroup,
   deleteOffsets,
-  failedCommit,
   fetchOffsets,
-  prepareCommit,
+  OffsetCommit,
   generationRecord,
   joinError,
   syncError,
@@ -40,7 +36,6 @@ import type { GroupSummary, GroupTypeName } from './group/summary.ts'
 import type { MemberAssignment } from './member-assignments.ts'
 import type { ClassicGroup } from './group/group.ts'
 import type { Reply } from './group/member.ts'
-import type { PreparedCommit } from './group/prepared-commit.ts'
 import type { StoredGroup } from './group/stored-groups.ts'
 import type {
   ClassicMembers,
@@ -51,7 +46,6 @@ import type {
 } from './modern/group-type.ts'
 import type {
   CommitOffsetsRequest,
-  CommitOffsetsResponse,
   DeleteOffsetsRequest,
   DeleteOffsetsResponse,
   DescribeGroupResponse,
@@ -68,7 +62,7 @@ import type {
   SyncGroupResponse,
   TransactionalCommitRequest,
 } from './requests.ts'
-import { coordinatorError, type OffsetsLog } from './shard/coordinator-log.ts'
+import type { OffsetsLog } from './shard/coordinator-log.ts'
 import type { Operation } from './shard/operation-queue.ts'
 import { Shards } from './shard/shards.ts'
 import { committedOffsets, countGroups } from './group-scans.ts'
@@ -92,7 +86,6 @@ export interface GroupOffsets {
   isSubscribedTo(topic: string): boolean
 }
 
-type AnyCommitRequest = CommitOffsetsRequest | TransactionalCommitRequest
 type GroupOperation<R> = (shard: GroupShard, group: ClassicGroup, reply: Reply<R>) => void
 
 /**
@@ -103,6 +96,8 @@ type GroupOperation<R> = (shard: GroupShard, group: ClassicGroup, reply: Reply<R
 export class GroupCoordinator {
   readonly #options: GroupCoordinatorOptions
   readonly #shards: Shards<GroupShard>
+  /** All commits encode their records into its buffer. It is created for the first one. */
+  #commitWriter: Writer | undefined
   readonly topicsDeleted: (topics: Iterable<DeletedTopic>) => void
 
   constructor(options: GroupCoordinatorOptions) {
@@ -144,7 +139,7 @@ export class GroupCoordinator {
     groupId: string,
     errorResponse: (errorCode: number) => R,
     operate: GroupOperation<R>,
-    conditions: Pick<Operation<ClassicGroup>, 'waitsForWrites' | 'requester'> = {},
+    conditions: Pick<Operation<ClassicGroup>, 'waitsForWrites'> = {},
   ): Promise<R> {
     return new Promise(resolve => {
       const shard = this.#shards.forKey(groupId)
@@ -154,7 +149,6 @@ export class GroupCoordinator {
       }
       shard.enqueue(groupId, {
         waitsForWrites: conditions.waitsForWrites ?? false,
-        requester: conditions.requester,
         run: group => operate(shard, group, resolve),
         reject: errorCode => resolve(errorResponse(errorCode)),
       })
@@ -258,20 +252,32 @@ export class GroupCoordinator {
   }
 
   /**
-   * Encodes a commit in steps, which neither read nor change its group. The returned function
-   * performs all checks of the coordinator, and the write. The offsets of a transaction stay
-   * pending until its marker is written. Without `pace`, there is only one step.
+   * Encodes a commit for `commitOffsets` in steps, which neither read nor change its group. Without
+   * `pace`, there is only one step.
    */
-  *prepareCommit(
-    request: AnyCommitRequest,
+  prepareCommit(
+    request: CommitOffsetsRequest | TransactionalCommitRequest,
     pace = new Pace(this.#options.clock, 0),
-  ): Steps<() => Promise<CommitOffsetsResponse>> {
+  ): Steps<OffsetCommit> {
     const { config, clock, log } = this.#options
-    // A record's key cannot hold such an ID.
-    if (isTooLong(request.groupId)) return () => this.#commit(request, null)
+    // A record's key cannot hold such an ID, and `commitOffsets` rejects it.
+    const encodable = isTooLong(request.groupId) ? { ...request, topics: [] } : request
+    const writer = (this.#commitWriter ??= new Writer())
     const batchBytesMax = log.batchBytesMax?.() ?? Infinity
-    const prepared = yield* prepareCommit(request, config, clock.wallMs(), batchBytesMax, pace)
-    return () => this.#commit(request, prepared)
+    return new OffsetCommit(encodable, config).encode(writer, clock.wallMs(), batchBytesMax, pace)
+  }
+
+  /**
+   * Performs all checks of the coordinator, and the write. It resolves with the result of
+   * `respond`, which can read the outcome from the commit. The offsets of a transaction stay
+   * pending until its marker is written.
+   */
+  commitOffsets<R>(commit: OffsetCommit, respond: () => R): Promise<R> {
+    const { groupId, transaction } = commit
+    const idError = isTooLong(groupId) ? errorCodes.INVALID_GROUP_ID : errorCodes.NONE
+    const errorCode = transaction ? this.transactionalCommitError(transaction) : idError
+    const destination = errorCode || (this.#shards.forKey(groupId) ?? errorCodes.NOT_COORDINATOR)
+    return new Promise(resolve => commit.submit(destination, () => resolve(respond())))
   }
 
   /**
@@ -288,54 +294,6 @@ export class GroupCoordinator {
     // transaction verification may be disabled.
     if (request.producerId < 0) return errorCodes.INVALID_PRODUCER_ID_MAPPING
     return request.producerEpoch < 0 ? errorCodes.INVALID_PRODUCER_EPOCH : errorCodes.NONE
-  }
-
-  /** `prepared` is null if the records cannot be encoded as one batch. */
-  #commit(
-    request: AnyCommitRequest,
-    prepared: PreparedCommit | null,
-  ): Promise<CommitOffsetsResponse> {
-    const { config } = this.#options
-    const transaction = 'guard' in request ? request : undefined
-    const errorResponse = (errorCode: number) => ({ topics: failedCommit(request, errorCode) })
-    const idError = isTooLong(request.groupId) ? errorCodes.INVALID_GROUP_ID : errorCodes.NONE
-    const requestError = transaction ? this.transactionalCommitError(transaction) : idError
-    if (requestError !== errorCodes.NONE) return Promise.resolve(errorResponse(requestError))
-    const operate: GroupOperation<CommitOffsetsResponse> = (shard, group, reply) => {
-      const errorCode =
-        'guard' in request
-          ? validateTransactionalOffsetCommit(shard, group, request)
-          : validateOffsetCommit(shard, group, request)
-      if (errorCode !== errorCodes.NONE) {
-        const reject = (code: number) => reply(errorResponse(code || errorCode))
-        // The state of a modern group may be ahead of the committed log, and a member
-        // must not be fenced by a record that could still be lost.
-        if (group.stored.modernGroup === null) reject(errorCode)
-        else shard.whenCommitted(group.groupId, { onComplete: reject, onTimeout: reject })
-        return
-      }
-      if (prepared === null) {
-        reply(errorResponse(errorCodes.INVALID_COMMIT_OFFSET_SIZE))
-        return
-      }
-      const { topics } = prepared
-      if (prepared.records.length === 0) {
-        reply({ topics })
-        return
-      }
-      shard.writeOffsets(request, prepared, transaction, code =>
-        reply(
-          code === errorCodes.NONE
-            ? { topics }
-            : errorResponse(commitError(coordinatorError(code))),
-        ),
-      )
-    }
-    return this.#runInGroupQueue(request.groupId, errorResponse, operate, {
-      requester: transaction?.requester,
-      // Versions are compared with the stored offsets, so no earlier commit may be in flight.
-      waitsForWrites: request.groupId === config.hiddenGroupId,
-    })
   }
 
   /**
@@ -417,8 +375,7 @@ export class GroupCoordinator {
       if (errorCode !== errorCodes.NONE) continue
       for (const group of shard.groups()) {
         if (hiddenGroupId && group.groupId.startsWith(hiddenGroupId)) continue
-        if (!group.isNonexistent && matchesFilter(group.summary))
-          groups.push(toListedGroup(group.summary))
+        if (matchesFilter(group.summary)) groups.push(toListedGroup(group.summary))
       }
       yield
     }

@@ -8,15 +8,8 @@ export { describeGroup, groupError, listFilter, toListedGroup } from './group/de
 export { GroupShard } from './group/group-shard.ts'
 export { join, joinRequestError } from './group/join.ts'
 export { heartbeat, leave, sync } from './group/membership.ts'
-export {
-  commitError,
-  failedCommit,
-  fetchOffsets,
-  validateOffsetCommit,
-  validateOffsetFetch,
-  validateTransactionalOffsetCommit,
-} from './group/offsets.ts'
-export { prepareCommit } from './group/prepared-commit.ts'
+export { OffsetCommit } from './group/offset-commit.ts'
+export { fetchOffsets, validateOffsetFetch } from './group/offsets.ts'
 export { generationRecord, joinError, syncError } from './group/rebalance.ts'
 export { legalPreviousStates } from './group/states.ts'
 export { assignmentsOf } from './member-assignments.ts'

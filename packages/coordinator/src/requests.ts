@@ -150,9 +150,6 @@ export interface TopicErrors {
   readonly name: string
   readonly partitions: readonly { readonly partition: number; readonly errorCode: number }[]
 }
-export interface CommitOffsetsResponse {
-  readonly topics: readonly TopicErrors[]
-}
 
 export interface FetchOffsetsRequest {
   readonly groupId: string

@@ -14,13 +14,20 @@ const value = {
 function commit(order, arrivedMs, partitions, { groupId = 'g', isTransactional = false } = {}) {
   const result = { written: [], complete: null, errorCode: undefined }
   const record = { kind: 'offset', groupId, topic: 'orders', value }
-  order.write(
-    { groupId, arrivedMs, isTransactional },
-    { records: partitions.map(partition => ({ ...record, partition })), batch: new Uint8Array() },
-    ({ records }, complete) =>
-      Object.assign(result, { written: records.map(each => each.partition), complete }),
-    errorCode => (result.errorCode = errorCode),
-  )
+  const ordered = {
+    groupId,
+    transaction: isTransactional ? {} : undefined,
+    records: partitions.map(partition => ({ ...record, partition })),
+    retainRecords(isRetained) {
+      ordered.records = ordered.records.filter((_, index) => isRetained[index])
+    },
+    append(write) {
+      result.written = ordered.records.map(each => each.partition)
+      result.complete = errorCode => write.complete(ordered, errorCode)
+    },
+    onWritten: errorCode => (result.errorCode = errorCode),
+  }
+  order.write(ordered, arrivedMs)
   return result
 }
 
@@ -50,4 +57,11 @@ test('later commits of other partitions or groups have no effect on a commit', (
   commit(order, 2, [0], { groupId: 'other' })
   commit(order, 3, [2])
   expect(commit(order, 1, [0, 1], { isTransactional: true }).written).toEqual([0, 1])
+})
+
+test('a commit is compared with the writes of the previous generation too', () => {
+  const order = new CommitOrder()
+  commit(order, 2, [0]).complete(NONE)
+  commit(order, 70_000, [1]).complete(NONE)
+  expect(commit(order, 1, [0, 1, 2]).written).toEqual([2])
 })

@@ -1,10 +1,10 @@
 import { runToCompletion } from '@trimaran/common'
 import { encodeBatch, errorCodes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
-import { encodeGroupRecords } from '../src/group/records.ts'
 import {
   commitCode,
   committing,
+  encodeGroupRecords,
   deletedOrders,
   joining,
   offsetRecord,

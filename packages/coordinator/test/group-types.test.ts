@@ -6,10 +6,10 @@ import { runToCompletion } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { encodeGroupRecord, encodeGroupRecords } from '../src/group/records.ts'
+import { encodeGroupRecord } from '../src/group/records.ts'
 import { ShareGroups } from '../src/index.ts'
 import { classicGroup, ConsumerWorld } from './consumer/support.ts'
-import { commitCode, committing, marking, transacting } from './requests.ts'
+import { commitCode, committing, encodeGroupRecords, marking, transacting } from './requests.ts'
 import { StateWorld } from './share/state-world.ts'
 
 const { NONE, GROUP_ID_NOT_FOUND, NON_EMPTY_GROUP, UNKNOWN_MEMBER_ID } = errorCodes

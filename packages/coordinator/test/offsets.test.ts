@@ -2,8 +2,16 @@ import { runToCompletion } from '@trimaran/common'
 import { encodeBatch, errorCodes } from '@trimaran/protocol'
 import { beforeEach, expect, test, onTestFinished, vi } from 'vitest'
 import { GroupShard } from '../src/group/group-shard.ts'
-import { encodeGroupRecord, encodeGroupRecords } from '../src/group/records.ts'
-import { beating, commitCode, committing, deletedOrders, offsetRecord, text } from './requests.ts'
+import { encodeGroupRecord } from '../src/group/records.ts'
+import {
+  beating,
+  commitCode,
+  committing,
+  deletedOrders,
+  encodeGroupRecords,
+  offsetRecord,
+  text,
+} from './requests.ts'
 import { joinWithId, stableGroup, World } from './world.ts'
 
 let world: World
@@ -71,7 +79,12 @@ test('an offset cannot be fetched before it is committed in the log', async () =
 
 test('commits take effect in the order of the calls, none waits for the one before', async () => {
   world.log.faults.delayMs = () => null
-  const commits = [1, 2, 3].map(offset => world.sendCommit(committing(offset)))
+  const commits = []
+  for (const offset of [1, 2, 3]) {
+    commits.push(world.sendCommit(committing(offset)))
+    // The commits of one iteration would share a batch.
+    await world.clock.run(1)
+  }
   expect(
     world.log.records().map(record => record.kind === 'offset' && record.value?.offset),
   ).toEqual([1, 2, 3])

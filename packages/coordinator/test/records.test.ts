@@ -1,13 +1,8 @@
 import { decodeBatch } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
-import {
-  decodeGroupRecord,
-  encodeGroupRecord,
-  encodeGroupRecords,
-  type GroupRecord,
-} from '../src/group/records.ts'
+import { decodeGroupRecord, encodeGroupRecord, type GroupRecord } from '../src/group/records.ts'
 import { javaHashCode, partitionFor } from '../src/partition-for.ts'
-import { text } from './requests.ts'
+import { encodeGroupRecords, text } from './requests.ts'
 
 const hex = (bytes: Uint8Array | null): string | null =>
   bytes === null ? null : [...bytes].map(byte => byte.toString(16).padStart(2, '0')).join('')

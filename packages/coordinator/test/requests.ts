@@ -1,11 +1,11 @@
 import { encodeConsumerSubscription, type TransactionMarker } from '@trimaran/protocol'
-import type { GroupRecord } from '../src/group/records.ts'
+import { encodeGroupBatch, encodeGroupRecord, type GroupRecord } from '../src/group/records.ts'
 import type {
   CommitOffsetsRequest,
-  CommitOffsetsResponse,
   HeartbeatRequest,
   JoinGroupRequest,
   SyncGroupRequest,
+  TopicErrors,
   TransactionalCommitRequest,
 } from '../src/index.ts'
 
@@ -93,7 +93,8 @@ export const beating = (change: Partial<HeartbeatRequest>): HeartbeatRequest => 
 export const deletedOrders = { name: 'orders', id: 'AAAAAAAAAAAAAAAAAAAAAQ' }
 
 /** The error code of the first partition. */
-export const commitCode = ({ topics }: CommitOffsetsResponse) => topics[0]?.partitions[0]?.errorCode
+export const commitCode = ({ topics }: { topics: readonly TopicErrors[] }) =>
+  topics[0]?.partitions[0]?.errorCode
 
 /** The record of an offset that group `g` has committed for `orders`. */
 export const offsetRecord = (partition: number, offset: number, metadata = ''): GroupRecord => ({
@@ -103,3 +104,6 @@ export const offsetRecord = (partition: number, offset: number, metadata = ''): 
   partition,
   value: { offset, leaderEpoch: -1, metadata, commitTimestampMs: 1, expireTimestampMs: -1 },
 })
+
+export const encodeGroupRecords = (records: readonly GroupRecord[], timestampMs: number) =>
+  encodeGroupBatch(records.map(record => ({ ...encodeGroupRecord(record), timestampMs })))

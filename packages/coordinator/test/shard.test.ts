@@ -239,3 +239,11 @@ test.for(['a late step', 'the continuation'])('a timer throws the error of %s', 
   shard.enqueue('a', { run: key => shard.blockKeyDuringSteps(key, steps(), fail), reject: null })
   await expect(log.clock.run(1)).rejects.toThrow(place)
 })
+
+test('only the latest key states that no operation has changed are retained', () => {
+  for (let key = 0; key < 100; key++)
+    shard.enqueue(`${key}`, { ...noting('read'), preservesKeyState: true })
+  expect([...shard.keyStates()]).toEqual(Array.from({ length: 32 }, (_, index) => `${68 + index}`))
+  shard.enqueue('99', noting('change'))
+  expect(shard.keyStateOf('99')).toBeUndefined()
+})

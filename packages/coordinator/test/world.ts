@@ -306,7 +306,16 @@ export class World {
   }
 
   sendCommit(request: Parameters<GroupCoordinator['prepareCommit']>[0]) {
-    return runToCompletion(this.coordinator.prepareCommit(request))()
+    const commit = runToCompletion(this.coordinator.prepareCommit(request))
+    return this.coordinator.commitOffsets(commit, () => ({
+      topics: request.topics.map(({ name, partitions }) => ({
+        name,
+        partitions: partitions.map(({ partition, metadata }) => ({
+          partition,
+          errorCode: commit.errorCodeOf(metadata),
+        })),
+      })),
+    }))
   }
 
   /** Returns the error code of the first partition. */

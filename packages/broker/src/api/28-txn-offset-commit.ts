@@ -92,7 +92,12 @@ function commit(
     topics: request.topics,
     hasIds: apiVersion >= firstVersionWithTopicIds,
     toRequest: topics => ({
-      ...request,
+      groupId: request.groupId,
+      generationId: request.generationId,
+      memberId: request.memberId,
+      groupInstanceId: request.groupInstanceId,
+      producerId: request.producerId,
+      producerEpoch: request.producerEpoch,
       guard: verification.guard,
       requester: context.connection,
       arrivedMs: context.arrivedMs,

@@ -3,7 +3,11 @@
  * coordinator, and fail the others themselves.
  */
 import { Pace, runToCompletion, type Steps } from '@trimaran/common'
-import type { CommitOffsetsRequest, TransactionalCommitRequest } from '@trimaran/coordinator'
+import type {
+  CommitOffsetsRequest,
+  OffsetCommit,
+  TransactionalCommitRequest,
+} from '@trimaran/coordinator'
 import { type Image, readOnlyReason, type TopicImage } from '@trimaran/metadata'
 import { type apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
 import { countPartitions, partitionOf } from '../metadata/topics.ts'
@@ -11,10 +15,10 @@ import type { HandlerContext } from '../dispatch/context.ts'
 
 type RequestTopic = RequestOf<typeof apis.txnOffsetCommit>['topics'][number]
 type CommitResponse = ResponseOf<typeof apis.txnOffsetCommit>
-/** Takes the index of a topic, and an index into its accepted partitions. */
-type CodeAt = (topic: number, partition: number) => number | undefined
+/** The outcome of the partitions that the coordinator receives. */
+type Outcome = Pick<OffsetCommit, 'errorCodeOf'>
 type TopicImages = readonly (TopicImage | undefined)[]
-type Committed = Promise<Steps<CommitResponse>>
+type Committed = Promise<CommitResponse | Steps<CommitResponse>>
 
 export interface Commit {
   readonly topics: readonly RequestTopic[]
@@ -39,15 +43,17 @@ export function rejectOffsets(
   commit: Pick<Commit, 'topics' | 'hasIds'>,
   errorCode: number,
   context: HandlerContext,
-): Steps<CommitResponse> {
+): CommitResponse | Steps<CommitResponse> {
   const { topics } = commit
   return respond(
     topics,
     findTopics(commit, context.image()),
     paceOf(topics, context),
-    () => errorCode,
+    failure(errorCode),
   )
 }
+
+const failure = (errorCode: number): Outcome => ({ errorCodeOf: () => errorCode })
 
 const paceOf = (topics: readonly RequestTopic[], { clock }: HandlerContext): Pace =>
   new Pace(clock, topics.length + countPartitions(topics))
@@ -75,12 +81,12 @@ function* commitInSteps(commit: Commit, pace: Pace, context: HandlerContext): St
     offsets.push({ name: topicImage?.name ?? topic.name, topicId: topicImage?.id, partitions })
     if (pace.endsStep()) yield
   }
-  const write = yield* context.groups.prepareCommit(commit.toRequest(offsets), pace)
+  const prepared = yield* context.groups.prepareCommit(commit.toRequest(offsets), pace)
   // The client got no response, so it may have deleted the offsets since. Its newer commits are
   // protected by the coordinator, however the connection has ended.
   if (pace.isWide && context.connection.closed)
     return Promise.resolve(
-      respond(topics, topicImages, pace, () => errorCodes.COORDINATOR_NOT_AVAILABLE),
+      respond(topics, topicImages, pace, failure(errorCodes.COORDINATOR_NOT_AVAILABLE)),
     )
   const latest = context.image()
   const isOutdated =
@@ -88,14 +94,7 @@ function* commitInSteps(commit: Commit, pace: Pace, context: HandlerContext): St
     findTopics(commit, latest).some((after, index) => !acceptsSame(topicImages[index], after))
   // Another attempt in slices could be outdated too.
   if (isOutdated) return runToCompletion(commitInSteps(commit, pace, context))
-  return write().then(committed =>
-    respond(
-      topics,
-      topicImages,
-      pace,
-      (topic, partition) => committed.topics[topic]?.partitions[partition]?.errorCode,
-    ),
-  )
+  return context.groups.commitOffsets(prepared, () => respond(topics, topicImages, pace, prepared))
 }
 
 const findTopic = (image: Image, { name, topicId }: RequestTopic, hasIds: boolean) =>
@@ -114,22 +113,30 @@ const acceptsSame = (before: TopicImage | undefined, after: TopicImage | undefin
   before?.partitions.length === after?.partitions.length &&
   readOnlyReason(before) === readOnlyReason(after)
 
-/** Returns an error code for every requested partition. */
-function* respond(
+/** Returns an error code for every requested partition. Only a wide response needs a job. */
+function respond(
   requested: readonly RequestTopic[],
   topicImages: TopicImages,
   pace: Pace,
-  codeAt: CodeAt,
+  outcome: Outcome,
+): CommitResponse | Steps<CommitResponse> {
+  const steps = respondInSteps(requested, topicImages, pace, outcome)
+  return pace.isWide ? steps : runToCompletion(steps)
+}
+
+function* respondInSteps(
+  requested: readonly RequestTopic[],
+  topicImages: TopicImages,
+  pace: Pace,
+  outcome: Outcome,
 ): Steps<CommitResponse> {
   const topics: CommitResponse['topics'][number][] = []
   for (const { name, topicId, partitions } of requested) {
-    const index = topics.length
-    const topicImage = topicImages[index]
+    const topicImage = topicImages[topics.length]
     const responses = []
-    let acceptedCount = 0
-    for (const { partitionIndex } of partitions) {
+    for (const { partitionIndex, committedMetadata } of partitions) {
       const errorCode = isAccepted(topicImage, partitionIndex)
-        ? (codeAt(index, acceptedCount++) ?? errorCodes.UNKNOWN_SERVER_ERROR)
+        ? outcome.errorCodeOf(committedMetadata)
         : rejectionOf(topicImage)
       responses.push({ partitionIndex, errorCode })
       if (pace.endsStep()) yield

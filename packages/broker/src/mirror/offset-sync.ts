@@ -54,8 +54,12 @@ async function commitOffsets(
       partitions: partitions.map(each => ({ ...each, leaderEpoch: -1 })),
     })),
   })
-  const write = runToCompletion(preparing)
-  return firstError((await write()).topics)
+  const commit = runToCompletion(preparing)
+  return context.groups.commitOffsets(commit, () => {
+    const partitions = topics.flatMap(topic => topic.partitions)
+    const codes = partitions.map(({ metadata }) => commit.errorCodeOf(metadata))
+    return codes.find(code => code !== errorCodes.NONE) ?? errorCodes.NONE
+  })
 }
 
 async function setShareOffsets(request: Request, context: HandlerContext): Promise<number> {

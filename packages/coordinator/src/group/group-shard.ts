@@ -12,15 +12,16 @@ import { type GroupConfig, pendingAppendsMax, pendingOffsetsMax } from '../confi
 import { DecisionExecutor } from '../modern/decision-executor.ts'
 import type { DeletedTopic } from '../modern/group-type.ts'
 import { groupTypeByName } from '../modern/group-types.ts'
-import type { CommitOffsetsRequest, TransactionalCommitRequest } from '../requests.ts'
+import { defaultBatchBytesMax } from '../shard/batches.ts'
 import type { OffsetsLog } from '../shard/coordinator-log.ts'
 import { Shard } from '../shard/shard.ts'
 import type { ShardContext } from '../shard/shards.ts'
+import type { CommitBatchContext } from './commit-batch.ts'
 import { CommitOrder } from './commit-order.ts'
 import { ClassicGroup } from './group.ts'
 import type { ClassicGroupContext } from './context.ts'
 import { offsetDeletionJob } from '../offset-deletions.ts'
-import type { PreparedCommit } from './prepared-commit.ts'
+import type { OffsetCommit } from './offset-commit.ts'
 import {
   failAwaitingRequests,
   armSessionTimer,
@@ -60,6 +61,7 @@ export class GroupShard extends Shard<GroupRecord, ClassicGroup> implements Clas
   readonly monotonicMs: () => number
   readonly stored: StoredGroups
   readonly decisionExecutor: DecisionExecutor
+  readonly batchContext: CommitBatchContext
   readonly #log: OffsetsLog
   readonly #commitOrder = new CommitOrder()
   readonly #retentionTimer = new Timer(() =>
@@ -84,6 +86,12 @@ export class GroupShard extends Shard<GroupRecord, ClassicGroup> implements Clas
     this.stored = stored
     this.#log = options.log
     this.decisionExecutor = new DecisionExecutor(this)
+    this.batchContext = {
+      appends: this.appends,
+      stored,
+      batchBytesMax: () => this.#log.batchBytesMax?.() ?? defaultBatchBytesMax,
+      append: (batch, guard) => this.#log.append(this.partition, this.leaderEpoch, batch, guard),
+    }
   }
 
   // Groups
@@ -94,7 +102,7 @@ export class GroupShard extends Shard<GroupRecord, ClassicGroup> implements Clas
   }
 
   *groups(): Generator<ClassicGroup> {
-    yield* this.keyStates()
+    for (const group of this.keyStates()) if (!group.isNonexistent) yield group
     for (const groupId of this.stored.groupIds()) {
       if (this.keyStateOf(groupId) === undefined) yield this.createKeyState(groupId)
     }
@@ -149,50 +157,15 @@ export class GroupShard extends Shard<GroupRecord, ClassicGroup> implements Clas
 
   // Offsets
 
-  /**
-   * Writes an offset commit as one batch. Commits are independent, so many can be in flight at
-   * once.
-   */
-  writeOffsets(
-    {
-      groupId,
-      arrivedMs = this.monotonicMs(),
-    }: Pick<CommitOffsetsRequest, 'groupId' | 'arrivedMs'>,
-    prepared: PreparedCommit,
-    transaction: TransactionalCommitRequest | undefined,
-    onComplete: (errorCode: number) => void,
-  ): void {
-    const isFull = transaction !== undefined && this.stored.pendingOffsetCount >= pendingOffsetsMax
-    if (isFull || this.appends.size >= pendingAppendsMax) {
-      onComplete(errorCodes.COORDINATOR_NOT_AVAILABLE)
-      return
-    }
+  /** Writes a validated commit. Commits are independent, so many can be in flight at once. */
+  writeOffsets(commit: OffsetCommit, arrivedMs: number): void {
+    const isFull =
+      commit.transaction !== undefined && this.stored.pendingOffsetCount >= pendingOffsetsMax
+    if (isFull || this.appends.size >= pendingAppendsMax)
+      commit.reject(errorCodes.COORDINATOR_NOT_AVAILABLE)
     // The hidden group's offsets are versions, which order its commits themselves.
-    if (groupId === this.config.hiddenGroupId)
-      return this.#appendOffsets(groupId, prepared, transaction, onComplete)
-    this.#commitOrder.write(
-      { groupId, arrivedMs, isTransactional: transaction !== undefined },
-      prepared,
-      (offsets, onAppended) => this.#appendOffsets(groupId, offsets, transaction, onAppended),
-      onComplete,
-    )
-  }
-
-  #appendOffsets(
-    groupId: string,
-    { records, batch }: Pick<PreparedCommit, 'records' | 'batch'>,
-    transaction: TransactionalCommitRequest | undefined,
-    onComplete: (errorCode: number) => void,
-  ): void {
-    this.writeConcurrently(groupId, {
-      start: () => this.#log.append(this.partition, this.leaderEpoch, batch, transaction?.guard),
-      replay: () => {
-        if (transaction !== undefined) this.stored.abortOlderEpoch(transaction)
-        for (const record of records) this.stored.replay(record, transaction)
-      },
-      onComplete,
-      onTimeout: onComplete,
-    })
+    else if (commit.groupId === this.config.hiddenGroupId) commit.append(null)
+    else this.#commitOrder.write(commit, arrivedMs)
   }
 
   /**

@@ -5,7 +5,6 @@ import type {
   CommitOffsetsRequest,
   FetchOffsetsRequest,
   FetchOffsetsResponse,
-  TopicErrors,
   TransactionalCommitRequest,
 } from '../requests.ts'
 import type { ClassicGroup } from './group.ts'
@@ -98,15 +97,6 @@ export function validateOffsetFetch(
   if (modernGroup === null) return errorCodes.NONE
   return modernGroup.offsetValidator?.validateOffsetFetch(request) ?? errorCodes.NONE
 }
-
-export const failedCommit = (
-  request: Pick<CommitOffsetsRequest, 'topics'>,
-  errorCode: number,
-): readonly TopicErrors[] =>
-  request.topics.map(({ name, partitions }) => ({
-    name,
-    partitions: partitions.map(({ partition }) => ({ partition, errorCode })),
-  }))
 
 /** Maps an error from appending offsets to the error that OffsetCommit clients expect. */
 export function commitError(appendError: number): number {

@@ -10,6 +10,7 @@ import {
   encodeOffsetCommitValue,
   ProtocolError,
   Reader,
+  type RecordToEncode,
   type Writer,
 } from '@trimaran/protocol'
 import type { ModernRecord } from '../modern/group-type.ts'
@@ -18,15 +19,17 @@ import type { EncodedRecord, RecordProducer } from '../shard/stored-state.ts'
 
 /** One record of `__consumer_offsets`. A null value is a tombstone. */
 export type GroupRecord =
-  | {
-      readonly kind: 'offset'
-      readonly groupId: string
-      readonly topic: string
-      readonly partition: number
-      readonly value: CommittedOffset | null
-    }
+  | OffsetRecord
   | { readonly kind: 'group'; readonly groupId: string; readonly value: GroupMetadata | null }
   | ModernRecord
+
+export interface OffsetRecord {
+  readonly kind: 'offset'
+  readonly groupId: string
+  readonly topic: string
+  readonly partition: number
+  readonly value: CommittedOffset | null
+}
 
 export interface CommittedOffset {
   readonly offset: Offset
@@ -70,25 +73,12 @@ export interface MemberRecord {
  * Encodes one uncompressed batch. With a producer it belongs to that producer's transaction, and
  * has no sequence.
  */
-export function encodeGroupRecords(
-  records: readonly GroupRecord[],
-  timestampMs: number,
-  producer?: RecordProducer,
-): Uint8Array {
-  return encodeGroupBatch(
-    records.map(record => encodeGroupRecord(record)),
-    timestampMs,
-    producer,
-  )
-}
-
 export function encodeGroupBatch(
-  records: readonly EncodedRecord[],
-  timestampMs: number,
+  records: readonly RecordToEncode[],
   producer?: RecordProducer,
 ): Uint8Array {
   return encodeBatch({
-    records: records.map(({ key, value }) => ({ key, value, timestampMs })),
+    records,
     producerId: producer?.producerId ?? -1,
     producerEpoch: producer?.producerEpoch ?? -1,
     isTransactional: producer !== undefined,

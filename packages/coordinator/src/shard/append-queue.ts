@@ -1,4 +1,4 @@
-import { type Clock, Timer, type TimerQueue } from '@trimaran/common'
+import { type Clock, EndOfIterationTask, Timer, type TimerQueue } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import type { AppendOutcomeOrPromise, AppendOutcome } from './coordinator-log.ts'
 
@@ -41,17 +41,27 @@ interface AppendQueueOptions {
 
 /** A shard's in-flight appends. They are replayed and completed in log order. */
 export class AppendQueue {
+  /** The writes that have joined the append of another write. They count towards `size`. */
+  joinedCount = 0
   readonly #options: AppendQueueOptions
   readonly #pending: PendingAppend[] = []
   readonly #timeoutTimer = new Timer(() => this.#failTimedOut())
+  readonly #endOfIteration: EndOfIterationTask
+  #deferred: Append | null = null
   #isBroken = false
 
   constructor(options: AppendQueueOptions) {
     this.#options = options
+    this.#endOfIteration = new EndOfIterationTask(options.clock, () => this.flush())
   }
 
   get size(): number {
-    return this.#pending.length
+    return this.#pending.length + this.joinedCount + (this.#deferred === null ? 0 : 1)
+  }
+
+  /** The append that has not started yet, and can therefore take more records. */
+  get deferred(): Append | null {
+    return this.#deferred
   }
 
   /**
@@ -63,8 +73,29 @@ export class AppendQueue {
   }
 
   add(append: Append): void {
-    const { clock, timers, timeoutMs, beforeAdd } = this.#options
-    beforeAdd()
+    this.#options.beforeAdd()
+    this.flush()
+    this.#start(append)
+  }
+
+  /** Like `add`, but starts the append at the end of the iteration, or before the next one. */
+  defer(append: Append): void {
+    this.#options.beforeAdd()
+    this.flush()
+    this.#deferred = append
+    this.#endOfIteration.request()
+  }
+
+  /** Starts the deferred append. It must precede any record that is decided later. */
+  flush(): void {
+    const deferred = this.#deferred
+    if (deferred === null) return
+    this.#deferred = null
+    this.#start(deferred)
+  }
+
+  #start(append: Append): void {
+    const { clock, timers, timeoutMs } = this.#options
     const timesOutAtMs = clock.monotonicMs() + timeoutMs
     const pending: PendingAppend = { append, timesOutAtMs, isTimedOut: false, outcome: null }
     this.#pending.push(pending)
@@ -80,7 +111,11 @@ export class AppendQueue {
   }
 
   close(): void {
+    const deferred = this.#deferred
+    this.#deferred = null
+    this.#endOfIteration.stop()
     for (const { append } of this.#pending.splice(0)) append.onComplete(errorCodes.NOT_COORDINATOR)
+    deferred?.onComplete(errorCodes.NOT_COORDINATOR)
   }
 
   #completeInOrder(): void {

@@ -11,7 +11,7 @@ const recordsPerBatchMax = 1000
 const bytesPerBatchMax = 256 << 10
 
 /** An upper bound on the per-record overhead: lengths, deltas, attributes and headers. */
-const recordOverheadBytes = 20
+export const recordOverheadBytes = 20
 const batchOverheadBytes = 61
 
 export interface Batch<Rec> {
@@ -36,13 +36,17 @@ export const emptyBatch = <Rec>(): Batch<Rec> => ({ records: [], encoded: [], by
 export const mayExceedMaxBatchSize = <Rec>(batch: Batch<Rec>, batchBytesMax: number): boolean =>
   batch.bytes + batchOverheadBytes > batchBytesMax
 
+/** The default of max.message.bytes, rounded down. */
+export const defaultBatchBytesMax = 1 << 20
+
+interface Sized {
+  readonly encoded: readonly unknown[]
+  readonly bytes: number
+}
+
 /** Returns true if `addition` can be added to `batch` within the limits. */
-export const fitsInto = <Rec>(
-  batch: Batch<Rec>,
-  addition: Batch<Rec>,
-  batchBytesMax: number,
-): boolean =>
-  batch.records.length + addition.records.length <= recordsPerBatchMax &&
+export const fitsInto = (batch: Sized, addition: Sized, batchBytesMax: number): boolean =>
+  batch.encoded.length + addition.encoded.length <= recordsPerBatchMax &&
   batch.bytes + addition.bytes <= Math.min(bytesPerBatchMax, batchBytesMax - batchOverheadBytes)
 
 export function addTo<Rec>(batch: Batch<Rec>, addition: Batch<Rec>): void {

@@ -10,6 +10,8 @@ export interface Operation<KeyState> {
   readonly reject: ((errorCode: number) => void) | null
   /** Wait until the key has no concurrent writes in flight. */
   readonly waitsForWrites?: boolean
+  /** Set if the operation leaves a newly created key state as it is. */
+  readonly preservesKeyState?: boolean
   /**
    * The operation is rejected if this connection closes while it is queued, because the client has
    * abandoned it.
@@ -26,6 +28,8 @@ export interface Operation<KeyState> {
  */
 export class OperationQueue<KeyState> {
   readonly keyState: KeyState
+  /** True until an operation runs that may change the key state. */
+  isPristine = true
   readonly #onIdle: () => void
   readonly #queue: Operation<KeyState>[] = []
   #isHeld = false
@@ -62,6 +66,7 @@ export class OperationQueue<KeyState> {
   hold(): void {
     assert(!this.#isHeld, 'cannot hold an operation queue that is already held')
     this.#isHeld = true
+    this.isPristine = false
   }
 
   /**
@@ -125,6 +130,7 @@ export class OperationQueue<KeyState> {
         continue
       }
       this.#queue.shift()
+      if (head.preservesKeyState !== true) this.isPristine = false
       if (head.requester?.closed === true) head.reject?.(errorCodes.COORDINATOR_NOT_AVAILABLE)
       else head.run(this.keyState)
     }

@@ -73,6 +73,7 @@ export class Pipeline<Rec> {
       return errorCodes.COORDINATOR_NOT_AVAILABLE
     if (batches.length > 1 && batches.some(batch => mayExceedMaxBatchSize(batch, batchBytesMax)))
       return errorCodes.MESSAGE_TOO_LARGE
+    appends.flush()
     const timestampMs = clock.wallMs()
     for (const batch of batches) {
       const isFirst = batch === batches[0]

@@ -27,7 +27,25 @@ export class RecentArrivals<Value> {
     return this.#current.get(key) ?? this.#previous.get(key)
   }
 
+  /** Returns the key's entries in the current generation and in the previous one. */
+  generationsOf(key: string): readonly [Value | undefined, Value | undefined] {
+    return [this.#current.get(key), this.#previous.get(key)]
+  }
+
+  /** Records an arrival, and returns the key's entry in the current generation to be updated. */
+  currentOf(key: string, arrivedMs: number, create: () => Value): Value {
+    this.#onArrival(arrivedMs)
+    let value = this.#current.get(key)
+    if (value === undefined) this.#current.set(key, (value = create()))
+    return value
+  }
+
   set(key: string, value: Value, arrivedMs: number): void {
+    this.#onArrival(arrivedMs)
+    this.#current.set(key, value)
+  }
+
+  #onArrival(arrivedMs: number): void {
     if (arrivedMs - this.#generationStartMs >= generationMs) {
       this.#forgottenMs = this.#previousLatestMs
       this.#previousLatestMs = this.#latestMs
@@ -36,6 +54,5 @@ export class RecentArrivals<Value> {
       this.#generationStartMs = arrivedMs
     }
     this.#latestMs = Math.max(this.#latestMs, arrivedMs)
-    this.#current.set(key, value)
   }
 }

@@ -30,10 +30,11 @@ import {
   throwFromTimer,
 } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
-import { type Append, AppendQueue, type WriteCallbacks } from './append-queue.ts'
+import { AppendQueue, type WriteCallbacks } from './append-queue.ts'
 import {
   addTo,
   type Batch,
+  defaultBatchBytesMax,
   emptyBatch,
   fitsInto,
   serializeBatch,
@@ -45,8 +46,12 @@ import { OperationQueue, type Operation } from './operation-queue.ts'
 import { Pipeline } from './pipeline.ts'
 import type { ShardContext } from './shards.ts'
 
-/** The default of max.message.bytes, rounded down. */
-const defaultBatchBytesMax = 1 << 20
+/**
+ * A group without members has no state but its offsets, and creating its operation queue costs more
+ * than a commit. A shard therefore keeps this many of them. At about 2 kB each, the 50 shards of a
+ * default topic use up to 3 MB.
+ */
+const retainedQueuesMax = 32
 
 /** Encoding a tombstone takes 1 to 2 µs. */
 const recordsPerStep = 100
@@ -78,6 +83,8 @@ export abstract class Shard<Rec, KeyState> {
   readonly #loader: ShardLoader<Rec>
   readonly #pipeline: Pipeline<Rec>
   readonly #queues = new Map<string, OperationQueue<KeyState>>()
+  /** The operation queues that stay although they could be evicted, oldest first. */
+  readonly #retained = new Map<string, OperationQueue<KeyState>>()
   #phase: 'loading' | 'active' | 'failed' | 'closed' = 'loading'
 
   constructor(options: ShardOptions<Rec>) {
@@ -185,6 +192,7 @@ export abstract class Shard<Rec, KeyState> {
       queue.rejectUntilReleased(errorCodes.NOT_COORDINATOR)
     }
     this.#queues.clear()
+    this.#retained.clear()
   }
 
   wallMs(): number {
@@ -252,15 +260,33 @@ export abstract class Shard<Rec, KeyState> {
   }
 
   #getOrCreateQueue(key: string): OperationQueue<KeyState> {
-    let queue = this.#queues.get(key)
-    if (queue === undefined) {
-      const keyState = this.createKeyState(key)
-      queue = new OperationQueue(keyState, () => {
-        if (this.isEvictable(keyState)) this.#queues.delete(key)
-      })
-      this.#queues.set(key, queue)
-    }
+    return this.#queues.get(key) ?? this.#createQueue(key)
+  }
+
+  #createQueue(key: string): OperationQueue<KeyState> {
+    const queue: OperationQueue<KeyState> = new OperationQueue(this.createKeyState(key), () =>
+      this.#onIdle(key, queue),
+    )
+    this.#queues.set(key, queue)
     return queue
+  }
+
+  /** Only a pristine key state is retained, because it cannot differ from a new one. */
+  #onIdle(key: string, queue: OperationQueue<KeyState>): void {
+    if (queue.isPristine) {
+      if (!this.#retained.has(key)) this.#retain(key, queue)
+    } else if (this.isEvictable(queue.keyState)) {
+      this.#queues.delete(key)
+      this.#retained.delete(key)
+    }
+  }
+
+  #retain(key: string, queue: OperationQueue<KeyState>): void {
+    this.#retained.set(key, queue)
+    if (this.#retained.size <= retainedQueuesMax) return
+    const [oldestKey, oldest] = must(this.#retained.entries().next().value, 'no retained queue')
+    this.#retained.delete(oldestKey)
+    if (oldest.isIdle && this.isEvictable(oldest.keyState)) this.#queues.delete(oldestKey)
   }
 
   /** Returns undefined if the shard has closed. */
@@ -363,26 +389,13 @@ export abstract class Shard<Rec, KeyState> {
   }
 
   /**
-   * Appends one batch without holding the operation queue. Only operations with `waitsForWrites`
-   * wait for it.
+   * Begins a write that does not hold the operation queue. Only operations with `waitsForWrites`
+   * wait for it. The caller must report its end to the returned queue.
    */
-  protected writeConcurrently(key: string, append: Append): void {
+  beginConcurrentWrite(key: string): OperationQueue<KeyState> {
     const queue = this.#getOrCreateQueue(key)
     queue.beginConcurrentWrite()
-    let isTimedOut = false
-    this.appends.add({
-      start: append.start,
-      replay: append.replay,
-      onTimeout: errorCode => {
-        isTimedOut = true
-        append.onTimeout?.(errorCode)
-        queue.onConcurrentWriteTimeout()
-      },
-      onComplete: errorCode => {
-        append.onComplete(errorCode)
-        queue.endConcurrentWrite(isTimedOut)
-      },
-    })
+    return queue
   }
 
   /**

@@ -1,7 +1,6 @@
 import { errorCodes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
-import { encodeGroupRecords } from '../../src/group/records.ts'
-import { commitCode, transacting } from '../requests.ts'
+import { commitCode, encodeGroupRecords, transacting } from '../requests.ts'
 import { Consumer, joinFields, ofOrders, start } from './support.ts'
 
 const { NONE, FENCED_MEMBER_EPOCH, UNKNOWN_MEMBER_ID, STALE_MEMBER_EPOCH, INVALID_REQUEST } =

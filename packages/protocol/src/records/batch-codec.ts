@@ -97,25 +97,28 @@ export function encodeBatch(batch: BatchToEncode): Uint8Array {
   const { records, deleteHorizonMs } = batch
   const baseTimestampMs = deleteHorizonMs ?? records[0]?.timestampMs ?? batch.maxTimestampMs ?? -1
   const codec = batch.compression ?? 'none'
-  const sizes = records.map((record, index) => recordBytes(record, index, baseTimestampMs))
-  const bodyBytes = sizes.reduce((sum, size) => sum + varintBytes(size) + size, 0)
   const headBytes = codec === 'none' ? BATCH_OVERHEAD : 0
-  const allocate = (sizeBytes: number): Buffer =>
-    batch.isShortLived === true ? Buffer.allocUnsafe(sizeBytes) : Buffer.allocUnsafeSlow(sizeBytes)
-  let bytes = allocate(headBytes + bodyBytes)
+  let sizeBytes = headBytes
+  for (let index = 0; index < records.length; index++)
+    sizeBytes += encodedRecordBytes(records[index]!, index, baseTimestampMs)
+  let bytes = allocate(batch, sizeBytes)
   let position = headBytes
-  records.forEach((record, index) => {
-    position = writeVarint(bytes, position, sizes[index]!)
+  for (let index = 0; index < records.length; index++) {
+    const record = records[index]!
+    position = writeVarint(bytes, position, recordBytes(record, index, baseTimestampMs))
     position = writeRecord(bytes, position, record, index, baseTimestampMs)
-  })
+  }
   if (codec !== 'none') {
     const compressed = compress(codec, bytes, batch.compressionLevel)
-    bytes = allocate(BATCH_OVERHEAD + compressed.length)
+    bytes = allocate(batch, BATCH_OVERHEAD + compressed.length)
     bytes.set(compressed, BATCH_OVERHEAD)
   }
   writeHeader(bytes, batch, baseTimestampMs)
   return new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length)
 }
+
+const allocate = ({ isShortLived }: BatchToEncode, sizeBytes: number): Buffer =>
+  isShortLived === true ? Buffer.allocUnsafe(sizeBytes) : Buffer.allocUnsafeSlow(sizeBytes)
 
 function writeHeader(bytes: Uint8Array, batch: BatchToEncode, baseTimestampMs: number): void {
   const { records } = batch
@@ -159,7 +162,7 @@ export function encodedRecordBytes(
 
 /** Returns the encoded size of a record, excluding its length prefix. */
 function recordBytes(record: RecordToEncode, index: number, baseTimestampMs: number): number {
-  const headers = record.headers ?? []
+  const headers = record.headers ?? noHeaders
   let size =
     1 +
     varlongBytes(record.timestampMs - baseTimestampMs) +
@@ -189,7 +192,7 @@ function writeRecord(
   position = writeVarint(bytes, position, record.offsetDelta ?? index)
   position = writeNullableBytes(bytes, position, record.key)
   position = writeNullableBytes(bytes, position, record.value)
-  const headers = record.headers ?? []
+  const headers = record.headers ?? noHeaders
   position = writeVarint(bytes, position, headers.length)
   for (const header of headers) {
     position = writeVarint(bytes, position, Buffer.byteLength(header.key))
