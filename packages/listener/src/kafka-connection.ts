@@ -434,7 +434,8 @@ export class KafkaConnection {
       done++
     }
     if (done > 0) {
-      if (done === 1) this.#slots.shift()
+      // Unlike `shift`, `pop` keeps the storage of an array that becomes empty.
+      if (this.#slots.length === 1) this.#slots.pop()
       else this.#slots.splice(0, done)
       this.#uncork()
       this.#backpressure.updateUnreadBytes(writtenBytes)

@@ -36,15 +36,28 @@ export interface ErrorTranslator {
   errorMessage(message: string | null): string | null
 }
 
-/** The server's half of an API version. It yields within arrays, so it can run in time slices. */
+/**
+ * The server's half of an API version. A message with fewer than `elementsPerStep` array elements
+ * is handled at once. A larger one needs the generators, which yield within arrays.
+ */
 export interface ServerCodec {
+  /**
+   * Returns undefined for a large request, which must be decoded again with a new reader.
+   * @throws ProtocolError, and no other error, for any malformed input
+   */
+  decodeSmallRequest(reader: Reader): unknown
+  /** Returns false for a large response, whose partial output must be discarded. */
+  encodeSmallResponse(writer: Writer, value: unknown, errors: ErrorTranslator): boolean
   /** @throws ProtocolError, and no other error, for any malformed input */
   decodeRequest(reader: Reader): Steps<unknown>
   encodeResponse(writer: Writer, value: unknown, errors: ErrorTranslator): Steps
 }
 
-/** Yields once per 64 array elements, counted in `k` across all nesting levels. */
-const yieldSource = 'if ((++k & 63) === 0) yield'
+/** The elements are counted in `k`, across all nesting levels. */
+const elementsPerStep = 64
+const yieldSource = `if (++k % ${elementsPerStep} === 0) yield`
+const giveUpSource = (count: string, result: string): string =>
+  `if ((k += ${count}) >= ${elementsPerStep}) return ${result}`
 
 const NAME = /^[a-z][A-Za-z0-9]*$/
 
@@ -69,8 +82,8 @@ const variableLength: ReadonlySet<Scalar> = new Set(['string', 'bytes', 'records
 interface Context {
   readonly version: number
   readonly flexible: boolean
-  /** True for the code of a `ServerCodec`. */
-  readonly isServer?: boolean
+  /** Set for the code of a `ServerCodec`. */
+  readonly server?: 'small' | 'sliced'
   readonly lines: string[]
   nextVariableId: number
 }
@@ -141,14 +154,18 @@ function decodeValue(context: Context, field: Field): string {
     context.lines.push(`const v${id} = r.${scalarMethod(context, field, wire)}()`)
   } else if ('array' in wire) {
     const minimum = Math.max(1, minEncodedBytes(context, wire.array))
+    const isSmall = context.server === 'small'
+    // `push` would reserve 17 slots, which is most of the garbage of a small request.
+    const array = isSmall ? `new Array(n${id})` : '[]'
+    context.lines.push(`const n${id} = r.${lengthMethod(context, nullable)}(${minimum})`)
+    if (isSmall) context.lines.push(giveUpSource(`Math.max(0, n${id})`, 'undefined'))
     context.lines.push(
-      `const n${id} = r.${lengthMethod(context, nullable)}(${minimum})`,
-      `const v${id} = ${nullable ? `n${id} < 0 ? null : []` : '[]'}`,
+      `const v${id} = ${nullable ? `n${id} < 0 ? null : ${array}` : array}`,
       `for (let i${id} = 0; i${id} < n${id}; i${id}++) {`,
     )
-    if (context.isServer) context.lines.push(yieldSource)
+    if (context.server === 'sliced') context.lines.push(yieldSource)
     const element = decodeValue(context, wire.array)
-    context.lines.push(`v${id}.push(${element})`, '}')
+    context.lines.push(isSmall ? `v${id}[i${id}] = ${element}` : `v${id}.push(${element})`, '}')
   } else if (nullable) {
     // A nullable struct starts with a presence byte. A negative value means null, and in a tagged
     // field so does 0.
@@ -216,12 +233,13 @@ function encodeValue(context: Context, field: Field, value: string, w: string): 
     const method = lengthMethod(context, false)
     lines.push(`const a${id} = ${encodesNullAsEmpty ? `${value} ?? []` : value}`)
     if (nullable) lines.push(`if (a${id} === null) ${w}.${method}(-1)`, 'else {')
+    if (context.server === 'small') lines.push(giveUpSource(`a${id}.length`, 'false'))
     lines.push(`${w}.${method}(a${id}.length)`)
     lines.push(
       `for (let i${id} = 0; i${id} < a${id}.length; i${id}++) {`,
       `const x${id} = a${id}[i${id}]`,
     )
-    if (context.isServer) lines.push(yieldSource)
+    if (context.server === 'sliced') lines.push(yieldSource)
     encodeValue(context, wire.array, `x${id}`, w)
     lines.push('}')
     if (nullable) lines.push('}')
@@ -239,7 +257,7 @@ function encodeStruct(context: Context, fields: Struct, value: string, w: string
     assert(NAME.test(name), `invalid field name ${name}`)
     const member = `${value}.${name}`
     const present = field.facts.since === undefined ? member : orFallback(context, field, member)
-    encodeValue(context, field, context.isServer ? translatedSource(name, present) : present, w)
+    encodeValue(context, field, context.server ? translatedSource(name, present) : present, w)
   }
   if (context.flexible) encodeTagged(context, taggedFields(context, fields), value, w)
 }
@@ -343,17 +361,38 @@ function evaluate(name: string, methods: readonly string[]): unknown {
   return new Function('Writer', 'emptyBytes', text)(Writer, emptyBytes)
 }
 
+/** Most APIs never get a large message, so their generators are compiled on first use. */
 function compileServerCodec(api: Api, version: number): ServerCodec {
+  const name = `${api.name}.server.v${version}`
   const flexible = inVersions(api.flexible, version)
-  const shared = { version, flexible, isServer: true, nextVariableId: 0 }
-  const decoding: Context = { ...shared, lines: ['let k = 0'] }
-  const value = decodeStruct(decoding, api.request)
-  const encoding: Context = { ...shared, lines: ['let k = 0'] }
-  encodeStruct(encoding, api.response, 'm', 'w')
-  return evaluate(`${api.name}.server.v${version}`, [
-    `*decodeRequest(r) {\n${decoding.lines.join('\n')}\nreturn ${value}\n}`,
-    `*encodeResponse(w, m, t) {\n${encoding.lines.join('\n')}\n}`,
+  const bodies = (server: 'small' | 'sliced') => {
+    const shared = { version, flexible, server, nextVariableId: 0 }
+    const decoding: Context = { ...shared, lines: ['let k = 0'] }
+    const value = decodeStruct(decoding, api.request)
+    const encoding: Context = { ...shared, lines: ['let k = 0'] }
+    encodeStruct(encoding, api.response, 'm', 'w')
+    return [`${decoding.lines.join('\n')}\nreturn ${value}`, encoding.lines.join('\n')]
+  }
+  let sliced: ServerCodec | undefined
+  const slicedCodec = (): ServerCodec => {
+    if (sliced !== undefined) return sliced
+    const [decode, encode] = bodies('sliced')
+    const methods = [
+      `*decodeRequest(r) {\n${decode}\n}`,
+      `*encodeResponse(w, m, t) {\n${encode}\n}`,
+    ]
+    return (sliced = evaluate(`${name}.sliced`, methods) as ServerCodec)
+  }
+  const [decode, encode] = bodies('small')
+  const small = evaluate(name, [
+    `decodeSmallRequest(r) {\n${decode}\n}`,
+    `encodeSmallResponse(w, m, t) {\n${encode}\nreturn true\n}`,
   ]) as ServerCodec
+  return {
+    ...small,
+    decodeRequest: reader => slicedCodec().decodeRequest(reader),
+    encodeResponse: (...args) => slicedCodec().encodeResponse(...args),
+  }
 }
 
 const serverCodecs = new WeakMap<Api, ServerCodec[]>()

@@ -76,8 +76,12 @@ export function encodeResponse<Q extends Struct, R extends Struct>(
 }
 
 /** Returns a writer that is positioned at the body of a response frame. */
-export function responseWriter(definition: Api, version: number, correlationId: number): Writer {
-  const writer = new Writer()
+export function responseWriter(
+  definition: Api,
+  version: number,
+  correlationId: number,
+  writer = new Writer(),
+): Writer {
   writer.int32(0)
   writer.int32(correlationId)
   if (hasResponseTags(definition, version)) writer.uvarint(0)

@@ -215,14 +215,30 @@ export class Writer {
 
   /**
    * Like `finish`, but fills in the frame size. The caller must have written an int32 placeholder
-   * first. Only a frame may contain file regions.
+   * first. Only a frame may contain file regions. The writer can then write another frame.
    */
   finishFrame(): readonly ResponsePart[] {
-    this.#flush()
-    const first = this.#chunks[0]
+    const { sizeBytes } = this
+    const parts = this.#takeParts()
+    const first = parts[0]
     assert(first !== undefined && isBytes(first), 'a frame must start with its size')
-    setInt32(first, 0, this.#chunksBytes - 4)
-    return this.#chunks
+    setInt32(first, 0, sizeBytes - 4)
+    return parts
+  }
+
+  /** Drops the output since the last frame. */
+  discard(): void {
+    if (this.#chunks.length > 0) this.#chunks = []
+    this.#chunksBytes = 0
+    this.#position = this.#start
+  }
+
+  #takeParts(): readonly ResponsePart[] {
+    if (this.#chunks.length === 0) return [this.takeBytes()]
+    this.#flush()
+    const parts = this.#chunks
+    this.discard()
+    return parts
   }
 
   /**

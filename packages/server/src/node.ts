@@ -281,11 +281,13 @@ export class ClusterNode {
     const isStarting = !isForController && !this.#startGate.isOpen
     const gate = isStarting ? this.#startGate : this.#snapshotLoader.gate
     if (gate !== null) return gate.delay(connection, () => this.serve(connection, frame))
-    return handler.handle(connection, frame).then(response => {
-      // Whatever halted the node may also have made the response wrong.
-      if (this.#failStop.isHalted) throw new CloseConnection('the node is stopping')
-      return response
-    })
+    return handler.handle(connection, frame).then(this.#unlessHalted)
+  }
+
+  /** Whatever halted the node may also have made the response wrong. */
+  readonly #unlessHalted = <Response>(response: Response): Response => {
+    if (this.#failStop.isHalted) throw new CloseConnection('the node is stopping')
+    return response
   }
 
   /** Forwards a request from this node's console to another node. */

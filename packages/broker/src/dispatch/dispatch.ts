@@ -36,7 +36,7 @@ import {
   type ErrorTranslator,
   type RequestHeader,
   type ServerCodec,
-  type Writer,
+  Writer,
 } from '@trimaran/protocol'
 import { CloseConnection, type ConnectionContext } from '@trimaran/protocol/connection'
 import { type Caller, unrestricted } from '../access/caller.ts'
@@ -86,6 +86,7 @@ type Progress = Response | Promise<Response> | Rest
 /** What is kept of a request until its response. */
 interface Exchange<S> {
   readonly entry: Entry<S>
+  readonly format: Format
   readonly header: RequestHeader
   readonly job: RequestJob
   readonly arrivedMs: number
@@ -100,6 +101,8 @@ interface Exchange<S> {
   /** True once the handler has returned, even if it returned a task or a promise. */
   isHandled: boolean
   isFailed: boolean
+  /** The top-level error code of the response. */
+  errorCode: number
 }
 
 export class Dispatcher<S extends AdminServices> {
@@ -109,6 +112,8 @@ export class Dispatcher<S extends AdminServices> {
   readonly #entries = new Map<number, Entry<S>>()
   readonly #advertised: readonly AdvertisedApi[]
   readonly #scheduler: Scheduler
+  /** Small responses are encoded in one step, so they share a writer and its buffer. */
+  readonly #smallResponses = new Writer()
 
   /** `hasLoadedAcls` returns false during startup, while the metadata image may still be stale. */
   constructor(
@@ -161,6 +166,7 @@ export class Dispatcher<S extends AdminServices> {
       const requestBytes = frame.length
       const exchange = {
         entry,
+        format: formatOf(entry, header.apiVersion),
         header,
         job,
         arrivedMs: connection.requestArrivedMs ?? startMs,
@@ -172,8 +178,9 @@ export class Dispatcher<S extends AdminServices> {
         fetched: null,
         isHandled: false,
         isFailed: false,
+        errorCode: errorCodes.NONE,
       }
-      const response = this.#start(exchange, reader)
+      const response = this.#start(exchange, frame, reader)
       if (!job.isDispatched && connection.hasFailed !== true) job.delayLaterRequests()
       return Promise.resolve(response)
     } catch (error) {
@@ -182,10 +189,10 @@ export class Dispatcher<S extends AdminServices> {
     }
   }
 
-  #start(exchange: Exchange<S>, reader: Reader): Response | Promise<Response> {
+  #start(exchange: Exchange<S>, frame: Uint8Array, reader: Reader): Response | Promise<Response> {
     try {
       exchange.job.onSliceStart(exchange.startMs)
-      return this.#continue(exchange, exchange.startMs, this.#decode(exchange, reader))
+      return this.#continue(exchange, exchange.startMs, this.#decode(exchange, frame, reader))
     } catch (error) {
       failUnlessHandled(exchange)
       return Promise.resolve().then(() => this.#fail(exchange, error))
@@ -202,36 +209,50 @@ export class Dispatcher<S extends AdminServices> {
     const endMs = this.#services.clock.monotonicMs()
     this.#scheduler.report(job, startMs, endMs - startMs)
     void job.onSliceEnd(endMs, 1, false)
-    if (!isTask(progress)) return progress
+    return isTask(progress) ? this.#schedule(exchange, progress) : progress
+  }
+
+  #schedule(exchange: Exchange<S>, rest: Rest): Response | Promise<Response> {
+    const { job } = exchange
     const started =
       job.stage === 'decoding' && job.client.isSliceOver
-        ? this.#scheduler.enqueue(job, progress)
-        : this.#scheduler.run(job, progress)
+        ? this.#scheduler.enqueue(job, rest)
+        : this.#scheduler.run(job, rest)
     // A promise adopts the promise that the task returns.
     const response = started as Response | Promise<Response>
     if (!(response instanceof Promise)) return response
     return response.catch((error: unknown) => this.#fail(exchange, error))
   }
 
-  #decode(exchange: Exchange<S>, reader: Reader): Progress {
-    const steps = formatOf(exchange).codec.decodeRequest(reader)
+  /** The stage is a method, because a closure would cost an allocation even without a task. */
+  *#andThen<Result>(
+    exchange: Exchange<S>,
+    task: Task<Result>,
+    nextStage: (exchange: Exchange<S>, result: Result) => Progress,
+  ): Rest {
+    const progress = nextStage.call(this, exchange, yield* task)
+    return isTask(progress) ? yield* progress : progress
+  }
+
+  #decode(exchange: Exchange<S>, frame: Uint8Array, reader: Reader): Progress {
     const mayStart =
       exchange.earlier === undefined &&
       exchange.job.client.isSliceOver !== true &&
       (this.#services.clock.sliceSteps?.() ?? Infinity) > shortSliceStepsMax
-    const step = mayStart ? steps.next() : null
-    if (step?.done !== true) return this.#decodeInSteps(exchange, reader, steps)
-    checkRequestNames(step.value, reader)
-    return this.#authorize(exchange, step.value)
+    const request = mayStart ? exchange.format.codec.decodeSmallRequest(reader) : undefined
+    if (request === undefined) return this.#decodeInSteps(exchange, requestReader(frame))
+    checkRequestNames(request, reader)
+    return this.#authorize(exchange, request)
   }
 
-  *#decodeInSteps(exchange: Exchange<S>, reader: Reader, steps: Steps<unknown>): Rest {
+  *#decodeInSteps(exchange: Exchange<S>, reader: Reader): Rest {
     const { earlier } = exchange
     try {
       // `hasFailed` cannot decide this, because a later request may have set it.
       if (earlier !== undefined && !(yield* awaited(earlier)))
         throw new CloseConnection('an earlier request has failed')
-      const request = yield* steps
+      decodeRequestHeader(reader)
+      const request = yield* exchange.format.codec.decodeRequest(reader)
       checkRequestNames(request, reader)
       yield
       const progress = this.#authorize(exchange, request)
@@ -282,7 +303,7 @@ export class Dispatcher<S extends AdminServices> {
     exchange.isHandled = true
     job.onDispatched?.(true)
     return isTask(outcome)
-      ? andThen(outcome, result => this.#chargeHandler(exchange, result))
+      ? this.#andThen(exchange, outcome, this.#chargeHandler)
       : this.#chargeHandler(exchange, outcome)
   }
 
@@ -298,28 +319,32 @@ export class Dispatcher<S extends AdminServices> {
   /** `outcome` is the handler's response, or a task or promise that leads to it. */
   #respond(exchange: Exchange<S>, outcome: unknown): Progress {
     if (outcome instanceof Promise) return this.#respondAfter(exchange, outcome)
-    if (isTask(outcome)) return andThen(outcome, result => this.#respond(exchange, result))
+    if (isTask(outcome)) return this.#andThen(exchange, outcome, this.#respond)
     const merged = exchange.mergeResponse === null ? outcome : exchange.mergeResponse(outcome)
     return isTask(merged)
-      ? andThen(merged, body => this.#encodeResponse(exchange, body))
+      ? this.#andThen(exchange, merged, this.#encodeResponse)
       : this.#encodeResponse(exchange, merged)
   }
 
   /** No task waits for the promise, because it would retain the request and need a timer. */
   #respondAfter(exchange: Exchange<S>, outcome: Promise<unknown>): Promise<Response> {
-    const fail = (error: unknown): never => this.#fail(exchange, error)
-    return outcome.then(body => {
-      try {
-        const startMs = this.#services.clock.monotonicMs()
-        exchange.job.onSliceStart(startMs)
-        const response = this.#continue(exchange, startMs, this.#respond(exchange, body))
-        return exchange.job.apiKey === apis.fetch.key
-          ? this.#dropInvalidRegions(exchange, response)
-          : response
-      } catch (error) {
-        return fail(error)
-      }
-    }, fail)
+    return outcome.then(
+      body => this.#resume(exchange, body),
+      (error: unknown) => this.#fail(exchange, error),
+    )
+  }
+
+  #resume(exchange: Exchange<S>, body: unknown): Response | Promise<Response> {
+    try {
+      const startMs = this.#services.clock.monotonicMs()
+      exchange.job.onSliceStart(startMs)
+      const response = this.#continue(exchange, startMs, this.#respond(exchange, body))
+      return exchange.job.apiKey === apis.fetch.key
+        ? this.#dropInvalidRegions(exchange, response)
+        : response
+    } catch (error) {
+      return this.#fail(exchange, error)
+    }
   }
 
   /**
@@ -347,26 +372,33 @@ export class Dispatcher<S extends AdminServices> {
     // Handlers omit the throttle time, so it is 0 unless a quota sets it.
     const encoded =
       body === null ? null : this.#encode(exchange, quota?.respond(body, each => each) ?? body)
+    exchange.errorCode = exchange.format.errors.errorCode(errorCodeIn(body))
     return isTask(encoded)
-      ? andThen(encoded, response => this.#finish(exchange, body, response))
-      : this.#finish(exchange, body, encoded)
+      ? this.#andThen(exchange, encoded, this.#finish)
+      : this.#finish(exchange, encoded)
   }
 
   #encode(exchange: Exchange<S>, body: unknown): Response | Steps<Response> {
-    const { entry, header, job } = exchange
-    const { codec, errors } = formatOf(exchange)
-    const writer = responseWriter(entry.handler.api, header.apiVersion, header.correlationId)
+    const { entry, format, header, job } = exchange
+    const { api } = entry.handler
     if (job.apiKey === apis.fetch.key) exchange.fetched = body as FetchResponse
+    const shared = this.#smallResponses
+    try {
+      responseWriter(api, header.apiVersion, header.correlationId, shared)
+      if (format.codec.encodeSmallResponse(shared, body, format.errors)) return shared.finishFrame()
+    } finally {
+      shared.discard()
+    }
+    const writer = responseWriter(api, header.apiVersion, header.correlationId)
     // The records of a fetch have their own reservation.
-    else if (job.apiKey !== apis.shareFetch.key) job.output = writer
-    const steps = codec.encodeResponse(writer, body, errors)
-    return steps.next().done === true ? writer.finishFrame() : finishEncoding(steps, writer)
+    if (job.apiKey !== apis.fetch.key && job.apiKey !== apis.shareFetch.key) job.output = writer
+    return encodeInSteps(format.codec.encodeResponse(writer, body, format.errors), writer)
   }
 
-  #finish(exchange: Exchange<S>, body: unknown, response: Response): Response {
+  #finish(exchange: Exchange<S>, response: Response): Response {
     const nowMs = this.#services.clock.monotonicMs()
     exchange.quota?.chargeEncoding(exchange.job.takeBusyMs(nowMs))
-    const errorCode = formatOf(exchange).errors.errorCode(errorCodeIn(body))
+    const { errorCode } = exchange
     this.#recordMetrics(exchange, response, errorCode, nowMs)
     if (this.#services.logLevels?.isEnabled('debug', 'requests') === true)
       this.#logRequest(exchange, response, errorCode, nowMs)
@@ -485,13 +517,7 @@ type Parsed<S> =
       readonly reader: Reader
     }
 
-function* andThen<Result>(task: Task<Result>, nextStage: (result: Result) => Progress): Rest {
-  const progress = nextStage(yield* task)
-  return isTask(progress) ? yield* progress : progress
-}
-
-function* finishEncoding(steps: Steps, writer: Writer): Steps<Response> {
-  yield
+function* encodeInSteps(steps: Steps, writer: Writer): Steps<Response> {
   yield* steps
   return writer.finishFrame()
 }
@@ -518,7 +544,7 @@ function createContext<S extends AdminServices>(
   return context
 }
 
-const formatOf = <S>({ entry, header: { apiVersion } }: Exchange<S>): Format =>
+const formatOf = <S>(entry: Entry<S>, apiVersion: number): Format =>
   (entry.formats[apiVersion] ??= {
     codec: serverCodecOf(entry.handler.api, apiVersion),
     errors: errorTranslator(entry.handler.api, apiVersion),

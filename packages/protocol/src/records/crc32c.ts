@@ -1,7 +1,10 @@
 import { crc32c as nativeCrc32c } from '@node-rs/crc32'
 
-/** Below this many bytes, the lookup table is faster than a call into native code. */
-const nativeBytesMin = 200
+/**
+ * Below this many bytes, the lookup table is faster than a call into native code, which also needs
+ * a view of the bytes and leaves a handle for the garbage collector.
+ */
+const nativeBytesMin = 512
 
 /** CRC-32C polynomial, bits reversed (RFC 3720 §12.1). */
 const polynomial = 0x82f63b78
