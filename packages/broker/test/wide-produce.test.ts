@@ -202,15 +202,15 @@ test('a single broker uses long slices, unless another client has just sent a sm
   }
   void send()
   await clock.run(10)
-  expect(await firstSliceAfter(client, 10)).toBe(519)
-  expect(await firstSliceAfter(client, 10)).toBe(519)
-  expect(await firstSliceAfter(cluster.client(), 1_000)).toBe(127)
-  expect(await firstSliceAfter(cluster.client(), 2_000)).toBe(519)
+  expect(await firstSliceAfter(client, 10)).toBe(512)
+  expect(await firstSliceAfter(client, 10)).toBe(512)
+  expect(await firstSliceAfter(cluster.client(), 1_000)).toBe(128)
+  expect(await firstSliceAfter(cluster.client(), 2_000)).toBe(512)
 })
 
 test.each([
   [255, 255],
-  [256, 127],
+  [256, 128],
 ])('of a request for %i partitions, the first slice appends %i', async (count, appendedCount) => {
   const { clock, logOf, send } = await leader()
   clock.stepsPerSlice = 1000

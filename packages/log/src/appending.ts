@@ -41,7 +41,7 @@ export function appendAsLeader(
   leaderEpoch: LeaderEpoch,
   options?: AppendOptions,
 ): AppendResult {
-  const incomingHeader = readBatchHeader(batch, 0)
+  const incomingHeader = options?.header ?? readBatchHeader(batch, 0)
   assert(
     incomingHeader.sizeBytes === batch.length,
     'a leader must append exactly one batch at a time',

@@ -266,8 +266,6 @@ export type Acks = 0 | 1 | -1
 export interface AppendRequest {
   /** A client's produce counts against `queued.max.request.bytes` until its response. */
   readonly holdsRequestMemory?: boolean
-  /** Called if a delayed produce has been written, so that its batches are no longer in memory. */
-  readonly onWritten?: () => void
   readonly acks: Acks
   /**
    * Null disables the timeout: the produce waits as long as this broker leads with enough in-sync
@@ -279,7 +277,7 @@ export interface AppendRequest {
 export interface AppendPartition extends PartitionName {
   /**
    * Exactly one v2 batch that passed `validateProduceBatch`. The append sets its base offset and
-   * leader epoch in place.
+   * leader epoch in place, and those of `header` too.
    */
   readonly batch: Uint8Array
   readonly header: BatchHeader

@@ -30,7 +30,7 @@ async function afterWideProduce({
         const batch = batchOf(1)
         produces.appendTo(open, { topicId, partition, batch, header: readBatchHeader(batch, 0) })
       }
-      return produces.finish(open)
+      return new Promise(onResults => produces.finish(open, { onResults }))
     }
     return { open, results: watch(appendAll()) }
   }
@@ -133,7 +133,7 @@ test("the time of the local appends does not count against the request's timeout
   const batch = batchOf(1)
   produces.appendTo(open, { topicId, partition: 0, batch, header: readBatchHeader(batch, 0) })
   await cluster.clock.run(2_500)
-  const results = watch(produces.finish(open))
+  const results = watch(new Promise(onResults => produces.finish(open, { onResults })))
   await cluster.clock.run(1_900)
   expect(results.value).toBeUndefined()
   await cluster.clock.run(200)

@@ -36,9 +36,9 @@ test('every front end reports stalled fetches and writes until they succeed', as
   const { produces } = broker.replicas
   const resumed = Promise.withResolvers()
   const finish = produces.finish.bind(produces)
-  vi.spyOn(produces, 'finish').mockImplementation(async produce => {
-    const results = await finish(produce)
-    return resumed.promise.then(() => results)
+  vi.spyOn(produces, 'finish').mockImplementation((produce, listener) => {
+    const onResults = results => void resumed.promise.then(() => listener.onResults(results))
+    finish(produce, { onResults })
   })
   const written = write(client, 'orders')
   await expectSameVerdict(scene, {

@@ -24,56 +24,23 @@
  *   verifies the partition, or adds it from v12 on (KIP-890). Later produce requests on the
  *   connection queue behind it.
  */
-import { arrayOfLength, freeBuffer, type Steps, type Task, type TopicId } from '@trimaran/common'
-import type { TopicImage } from '@trimaran/metadata'
-import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
+import type { Steps } from '@trimaran/common'
+import { apis, errorCodes } from '@trimaran/protocol'
 import { CloseConnection } from '@trimaran/protocol/connection'
-import type {
-  Acks,
-  AppendPartition,
-  AppendResult,
-  OpenProduce,
-  PartitionName,
-} from '@trimaran/replication'
+import type { PartitionName } from '@trimaran/replication'
 import { checkTopicId, authorizeEach, resultOf, type Verdict } from '../access/rules.ts'
-import type { TopicMetrics } from '../metrics/metrics.ts'
-import { rejectFalseDuplicate } from '../mirror.lazy.ts'
-import { type BatchOutcome, checkProduce, type TopicCheck } from '../produce/produce-checks.ts'
-import { ProduceJob, weightOf } from '../produce/produce-job.ts'
-import { LeaderHints, partitionOf } from '../metadata/topics.ts'
-import { type Appended, inConnectionOrder } from '../transactions/connection-order.ts'
-import { type ApplyVerification, withVerifiedBatches } from '../transactions/verified-batches.ts'
+import { verifyAndAppend } from '../produce/produce-appends.ts'
+import { checkProduce } from '../produce/produce-checks.ts'
+import {
+  ProduceJob,
+  type ProduceRequest as Request,
+  type ProduceResponse as Response,
+} from '../produce/produce-job.ts'
+import { inConnectionOrder } from '../transactions/connection-order.ts'
 import type { AdminContext, HandlerContext } from '../dispatch/context.ts'
 import { handler } from '../dispatch/handler.ts'
-import { topicMetricsOf } from '../metrics/topic-metrics.ts'
 
-type Request = RequestOf<typeof apis.produce>
 type TopicRequest = Request['topicData'][number]
-type Response = ResponseOf<typeof apis.produce>
-type TopicResponse = Response['responses'][number]
-type PartitionResponse = TopicResponse['partitionResponses'][number]
-type RecordErrors = NonNullable<PartitionResponse['recordErrors']>
-
-/** Upper bound on the timeout that a client can request. */
-const timeoutMaxMs = 15 * 60_000
-
-/**
- * The per-topic data needed for the response. It holds no records, because it is retained while
- * waiting for acks.
- */
-interface CheckedTopic {
-  readonly name: string
-  readonly topicId: TopicId
-  readonly partitions: readonly CheckedPartition[]
-}
-interface CheckedPartition {
-  readonly topic: TopicImage | undefined
-  readonly index: number
-  readonly sizeBytes: number
-  readonly recordCount: number
-  /** The error response if validation failed, or else the index among the appended batches. */
-  readonly outcome: PartitionResponse | number
-}
 
 export const produce = handler({
   api: apis.produce,
@@ -82,13 +49,9 @@ export const produce = handler({
   authorizesByImage: true,
   handle: (request, context) => {
     const job = new ProduceJob(request, context)
-    const checks = checkProduce(request, job, context)
+    const checking = checkProduce(job)
     const response =
-      checks instanceof Promise
-        ? appendWhenChecked(request, checks, job, context)
-        : inConnectionOrder(context.connection, () =>
-            verifyAndAppend(request, checks, job, context),
-          )
+      checking === undefined ? appendInOrder(job) : appendWhenChecked(request, checking, job)
     job.quota = context.quota
     return response
   },
@@ -96,7 +59,15 @@ export const produce = handler({
     responses: topicData.map(({ name, topicId, partitionData }) => ({
       name,
       topicId,
-      partitionResponses: partitionData.map(({ index }) => failed(index, errorCode)),
+      partitionResponses: partitionData.map(({ index }) => ({
+        index,
+        errorCode,
+        errorMessage: null,
+        recordErrors: [],
+        baseOffset: -1,
+        logAppendTimeMs: -1,
+        logStartOffset: -1,
+      })),
     })),
   }),
 })
@@ -134,234 +105,29 @@ function closeDenied(): never {
   throw new CloseConnection('produce with acks 0 was denied')
 }
 
+const appendInOrder = (job: ProduceJob): Promise<Response | null> =>
+  inConnectionOrder(job.client, () => verifyAndAppend(job))
+
 function appendWhenChecked(
   request: Request,
-  checking: Promise<readonly TopicCheck[]>,
+  checking: Promise<void>,
   job: ProduceJob,
-  context: HandlerContext,
 ): Promise<Response | null> {
-  const pending = context.requestStalls.beginProduce(request.acks, () =>
-    requestedPartitions(request, context),
-  )
+  const { context } = job
+  const pending = context.requestStalls.beginProduce({
+    startMs: context.clock.monotonicMs(),
+    acks: job.acks,
+    partitions: () => requestedPartitions(request, context),
+  })
   const onChecked = (): void => context.requestStalls.endProduce(pending, null)
   // A failure is handled when this request reaches the head of the queue. Until then it must not
   // count as an unhandled rejection.
   checking.then(onChecked, onChecked)
-  return inConnectionOrder(context.connection, () =>
-    checking.then(checks => verifyAndAppend(request, checks, job, context)),
-  )
+  return inConnectionOrder(job.client, () => checking.then(() => verifyAndAppend(job)))
 }
-
-function verifyAndAppend(
-  request: Request,
-  checks: readonly TopicCheck[],
-  job: ProduceJob,
-  context: HandlerContext,
-): Appended<Response | null> | Promise<Appended<Response | null>> {
-  const { transactionalId } = request
-  if (transactionalId === null) return job.run(append(request, checks, null, job, context))
-  const { verification, connection, header } = context
-  const batches: AppendPartition[] = []
-  for (const { outcomes } of checks)
-    for (const outcome of outcomes) if (!('errorCode' in outcome)) batches.push(outcome)
-  return withVerifiedBatches(
-    verification,
-    {
-      transactionalId,
-      apiVersion: header.apiVersion,
-      connection,
-      batches,
-      job: job.pace.isWide ? job : undefined,
-    },
-    applyVerification => job.run(append(request, checks, applyVerification, job, context)),
-  )
-}
-
-/**
- * Appends the valid batches, and responds once `acks` is satisfied. If `acks` is invalid, there are
- * no valid batches. Must be called in the order of the connection's requests. Its closures must not
- * refer to the batches, which they would retain.
- */
-function* append(
-  request: Request,
-  checks: readonly TopicCheck[],
-  applyVerification: ApplyVerification | null,
-  job: ProduceJob,
-  context: HandlerContext,
-): Task<Appended<Response | null>> {
-  const { produces } = context.replicas
-  const acks = request.acks as Acks
-  let recordBytes = 0
-  let reclaimMemory: (() => void) | undefined
-  const options = {
-    acks,
-    timeoutMs: Math.min(Math.max(request.timeoutMs, 0), timeoutMaxMs),
-    holdsRequestMemory: true,
-    // Produces that wait for a hung follower must not block those of other partitions.
-    onWritten: () => void (reclaimMemory = context.connection.releaseRequestBytes?.(recordBytes)),
-  }
-  const open = produces.begin(options, countPartitions(checks), context.connection)
-  const topics = arrayOfLength<CheckedTopic>(checks.length)
-  /** All records are views of the request's frame. */
-  let anyRecords: Uint8Array | null = null
-  for (let topicIndex = 0; topicIndex < checks.length; topicIndex++) {
-    const check = checks[topicIndex] as TopicCheck
-    const { name, topicId, partitionData, outcomes } = check
-    const partitions = arrayOfLength<CheckedPartition>(partitionData.length)
-    topics[topicIndex] = { name, topicId, partitions }
-    if (partitionData.length === 0 && job.pace.endsStep()) yield
-    for (let at = 0; at < partitionData.length; at++) {
-      const data = partitionData[at] as TopicRequest['partitionData'][number]
-      const { records } = data
-      if (job.pace.endsStep(weightOf(records))) yield
-      for (let wait = open.window?.nextWait(); wait; wait = open.window?.nextWait()) yield wait
-      let outcome = outcomes[at] as BatchOutcome
-      if (applyVerification !== null && !('errorCode' in outcome))
-        outcome = applyVerification(outcome)
-      partitions[at] = appendBatch(open, check, data, outcome, context)
-      recordBytes += records?.length ?? 0
-      anyRecords ??= records
-    }
-  }
-  const acknowledged = Promise.resolve(produces.finish(open))
-  // The log retains the records that it still needs, so free the request while waiting for acks.
-  if (anyRecords !== null) freeBuffer(anyRecords)
-  const pending = context.requestStalls.beginProduce(acks, () => appendedPartitions(topics))
-  const response = acknowledged.then(results => {
-    reclaimMemory?.()
-    context.requestStalls.endProduce(pending, results)
-    return job.run(buildResponse(acks, topics, results, job, context))
-  })
-  // Verification may need further time slices before the response is awaited. Until then a failure
-  // must not count as an unhandled rejection.
-  if (job.pace.isWide) response.catch(() => {})
-  return { response }
-}
-
-const countPartitions = (checks: readonly TopicCheck[]): number =>
-  checks.reduce((sum, { outcomes }) => sum + outcomes.length, 0)
 
 const requestedPartitions = ({ topicData }: Request, context: HandlerContext): PartitionName[] =>
   topicData.flatMap(({ name, topicId, partitionData }) => {
     const id = context.image().topicsByName.get(name)?.id ?? topicId
     return partitionData.map(({ index }) => ({ topicId: id, partition: index }))
   })
-
-function appendedPartitions(topics: readonly CheckedTopic[]): PartitionName[] {
-  const names: PartitionName[] = []
-  for (const { partitions } of topics) {
-    for (const { topic, index, outcome } of partitions)
-      if (topic && typeof outcome === 'number') names.push({ topicId: topic.id, partition: index })
-  }
-  return names
-}
-
-/** This is one step, so that `EarlyBatches` sees the same leadership as the append. */
-function appendBatch(
-  open: OpenProduce,
-  { name, topicId, topic }: TopicCheck,
-  { index, records }: TopicRequest['partitionData'][number],
-  checked: BatchOutcome,
-  { header, replicas, earlyBatches, image }: HandlerContext,
-): CheckedPartition {
-  const topicKey = header.apiVersion >= 13 ? topicId : name
-  const sizeBytes = records?.length ?? 0
-  // A batch stays rejected even if its partition was created after validation.
-  const hosted = topic && partitionOf(topic, index) && replicas.partition(topic.id, index)
-  const isLeader = hosted?.role === 'leader'
-  if (!isLeader) earlyBatches.record(topicKey, index, records)
-  if ('errorCode' in checked) {
-    const outcome = failed(index, checked.errorCode, checked.errorMessage, checked.recordErrors)
-    return { topic, index, sizeBytes, recordCount: 0, outcome }
-  }
-  let part = isLeader ? earlyBatches.enforceOrder(topicKey, checked, hosted) : checked
-  if (isLeader && topic?.mirror) part = rejectFalseDuplicate(part, hosted, topic.mirror, image())
-  replicas.produces.appendTo(open, part)
-  const { recordCount } = checked.header
-  return { topic, index, sizeBytes, recordCount, outcome: open.count - 1 }
-}
-
-const failed = (
-  index: number,
-  errorCode: number,
-  errorMessage: string | null = null,
-  recordErrors: RecordErrors = [],
-): PartitionResponse => ({
-  index,
-  errorCode,
-  errorMessage,
-  recordErrors,
-  baseOffset: -1,
-  logAppendTimeMs: -1,
-  logStartOffset: -1,
-})
-
-function* buildResponse(
-  acks: Acks,
-  topics: readonly CheckedTopic[],
-  results: readonly AppendResult[],
-  job: ProduceJob,
-  context: HandlerContext,
-): Steps<Response | null> {
-  const hints = new LeaderHints(context.image(), context.connection.listenerName)
-  const responses = arrayOfLength<TopicResponse>(topics.length)
-  let firstErrorCode = 0
-  for (let topicIndex = 0; topicIndex < topics.length; topicIndex++) {
-    const { name, topicId, partitions } = topics[topicIndex] as CheckedTopic
-    const metrics = topicMetricsOf(partitions[0]?.topic?.name ?? null, context)
-    const partitionResponses = arrayOfLength<PartitionResponse>(partitions.length)
-    responses[topicIndex] = { name, topicId, partitionResponses }
-    if (partitions.length === 0 && job.pace.endsStep()) yield
-    for (let at = 0; at < partitions.length; at++) {
-      const checked = partitions[at] as CheckedPartition
-      const response = buildPartitionResponse(checked, results, hints)
-      recordMetrics(checked, response.errorCode, metrics)
-      partitionResponses[at] = response
-      firstErrorCode ||= response.errorCode
-      if (job.pace.endsStep()) yield
-    }
-  }
-  if (acks !== 0) return { responses, nodeEndpoints: hints.nodes }
-  if (firstErrorCode === errorCodes.NONE) return null
-  // acks=0 has no response to carry an error, so an error closes the connection.
-  throw new CloseConnection(`produce with acks 0 failed: ${firstErrorCode}`)
-}
-
-function buildPartitionResponse(
-  { topic, index, outcome }: CheckedPartition,
-  results: readonly AppendResult[],
-  hints: LeaderHints,
-): PartitionResponse {
-  if (typeof outcome !== 'number') return outcome
-  const result = results[outcome] as AppendResult
-  const partition: PartitionResponse = {
-    index,
-    errorCode: result.errorCode,
-    errorMessage: result.errorMessage,
-    recordErrors: [],
-    baseOffset: result.baseOffset,
-    logAppendTimeMs: result.logAppendTimeMs,
-    logStartOffset: result.logStartOffset,
-  }
-  if (result.errorCode !== errorCodes.NOT_LEADER_OR_FOLLOWER) return partition
-  const leader = result.currentLeader ?? (topic && hints.leaderOf(topic.id, index))
-  if (leader === undefined) return partition
-  hints.add(leader)
-  return { ...partition, currentLeader: leader }
-}
-
-function recordMetrics(
-  checked: CheckedPartition,
-  errorCode: number,
-  metrics: readonly TopicMetrics[],
-): void {
-  for (const topic of metrics) {
-    topic.produceRequests.add()
-    if (errorCode === errorCodes.MESSAGE_TOO_LARGE) topic.bytesRejected.add(checked.sizeBytes)
-    if (errorCode !== errorCodes.NONE) topic.failedProduceRequests.add()
-    else {
-      topic.messagesIn.add(checked.recordCount)
-      topic.bytesIn.add(checked.sizeBytes)
-    }
-  }
-}

@@ -98,8 +98,7 @@ export class RequestStalls {
     this.#cancel()
   }
 
-  beginProduce(acks: number, partitions: PendingProduce['partitions']): ListNode<PendingProduce> {
-    const produce = { startMs: this.#options.clock.monotonicMs(), acks, partitions }
+  beginProduce(produce: PendingProduce): ListNode<PendingProduce> {
     return this.#pendingProduces.push(produce)
   }
 

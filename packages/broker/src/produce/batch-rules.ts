@@ -11,12 +11,43 @@ interface Context {
   readonly image: () => Image
 }
 
+interface CachedRules {
+  readonly configs: Image['configs']
+  readonly brokerConfig: BrokerConfig
+  readonly nodeId: BrokerId
+  readonly rules: BatchRules
+}
+
+/** The last result for each topic, which under load many requests share. */
+const lastRules = new WeakMap<TopicImage, CachedRules>()
+
 /** Returns what a topic's config requires of a batch in this version of Produce. */
 export function batchRules(
   topic: TopicImage,
   apiVersion: number,
   context: Context,
   image = context.image(),
+): BatchRules {
+  const last = lastRules.get(topic)
+  if (
+    last?.configs === image.configs &&
+    last.brokerConfig === context.config &&
+    last.nodeId === context.nodeId &&
+    last.rules.apiVersion === apiVersion &&
+    last.rules.nowMs === context.clock.wallMs()
+  )
+    return last.rules
+  const rules = resolveRules(topic, apiVersion, context, image)
+  const { config: brokerConfig, nodeId } = context
+  lastRules.set(topic, { configs: image.configs, brokerConfig, nodeId, rules })
+  return rules
+}
+
+function resolveRules(
+  topic: TopicImage,
+  apiVersion: number,
+  context: Context,
+  image: Image,
 ): BatchRules {
   const config = topicConfig(image, context.config, context.nodeId, topic.name)
   const type = config.compressionType

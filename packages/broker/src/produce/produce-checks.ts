@@ -2,10 +2,9 @@
  * Validates a Produce request before the append. Batches that need decompression or recompression
  * are validated together by `checkBatches`, which may run on a worker thread.
  */
-import { arrayOfLength, type JobPayload, type Steps, type TopicId } from '@trimaran/common'
+import { arrayOfLength, type JobPayload } from '@trimaran/common'
 import { type TopicImage, internalTopics, readOnlyReason } from '@trimaran/metadata'
 import {
-  type apis,
   type BatchHeader,
   type BatchRules,
   type BatchCheckResult,
@@ -13,131 +12,74 @@ import {
   errorCodes,
   needsCodec,
   readBatchHeader,
-  type RecordError,
-  type RequestOf,
   validateProduceBatch,
 } from '@trimaran/protocol'
-import type { AppendPartition } from '@trimaran/replication'
-import type { HandlerContext } from '../dispatch/context.ts'
 import { batchRules } from './batch-rules.ts'
-import { type ProduceJob, weightOf } from './produce-job.ts'
+import {
+  ProducedPartition,
+  type ProducedTopic,
+  type ProduceJob,
+  type ProduceRequest,
+  type Rejection,
+  weightOf,
+} from './produce-job.ts'
 import { partitionOf } from '../metadata/topics.ts'
 
-type Request = RequestOf<typeof apis.produce>
-type Partitions = Request['topicData'][number]['partitionData']
-
-interface Rejected {
-  readonly errorCode: number
-  readonly errorMessage?: string
-  readonly recordErrors?: readonly RecordError[]
-}
-
-export type BatchOutcome = AppendPartition | Rejected
-
-/** A topic of the request, with an outcome for each of its partitions. */
-export interface TopicCheck {
-  readonly name: string
-  readonly topicId: TopicId
-  readonly topic: TopicImage | undefined
-  readonly partitionData: Partitions
-  readonly outcomes: readonly BatchOutcome[]
-}
-
-type Checks = readonly TopicCheck[]
-
-/** A batch deferred to `checkBatches`, and where to store its outcome. */
-interface DeferredBatch {
-  readonly batch: Uint8Array
-  readonly rules: BatchRules
-  readonly topicId: TopicId
-  readonly partition: number
-  readonly outcomes: BatchOutcome[]
-  readonly outcomeIndex: number
-}
+type TopicData = ProduceRequest['topicData'][number]
 
 /** Returns a promise only if the validation is interrupted or uses a worker thread. */
-export function checkProduce(
-  request: Request,
-  job: ProduceJob,
-  context: HandlerContext,
-): Checks | Promise<Checks> {
-  const deferred: DeferredBatch[] = []
-  const checks = job.run(checkTopics(request, deferred, job, context))
-  return checks instanceof Promise
-    ? checks.then(completed => checkDeferred(request, completed, deferred, job, context))
-    : checkDeferred(request, checks, deferred, job, context)
+export function checkProduce(job: ProduceJob): void | Promise<void> {
+  const checking = job.runPhase(checkTopics)
+  return checking === undefined ? checkDeferred(job) : checking.then(() => checkDeferred(job))
 }
 
-function checkDeferred(
-  request: Request,
-  checks: Checks,
-  deferred: readonly DeferredBatch[],
-  job: ProduceJob,
-  context: HandlerContext,
-): Checks | Promise<Checks> {
-  if (deferred.length === 0) return checks
-  const result = context.threads.run(checkBatches, {
-    data: deferred.map(({ rules }) => rules),
-    bytes: deferred.map(({ batch }) => batch),
-  })
-  if (!(result instanceof Promise))
-    return job.run(applyCheckResults(request, checks, deferred, result, job))
-  return result.then(completed => {
-    context.quota?.chargeWorkerTime(completed.elapsedMs)
-    return job.run(applyCheckResults(request, checks, deferred, completed, job))
-  })
-}
-
-function* checkTopics(
-  request: Request,
-  deferred: DeferredBatch[],
-  job: ProduceJob,
-  context: HandlerContext,
-): Steps<Checks> {
-  // The request was authorized against this image. A later one may resolve other topic ids.
-  const image = context.image()
-  const { apiVersion } = context.header
-  const byId = apiVersion >= 13
-  const { topicData } = request
-  const checks = arrayOfLength<TopicCheck>(topicData.length)
-  // An iterator that lives across a `yield` is allocated, so the passes use indexes.
-  for (let topicIndex = 0; topicIndex < topicData.length; topicIndex++) {
-    const { name, topicId, partitionData } = topicData[topicIndex] as Request['topicData'][number]
-    const topic = byId ? image.topicsById.get(topicId) : image.topicsByName.get(name)
-    const rejection = validateAcksAndTopic(request, topic)
-    const rules = topic && batchRules(topic, apiVersion, context, image)
-    const outcomes = arrayOfLength<BatchOutcome>(partitionData.length)
-    checks[topicIndex] = { name, topicId, topic, partitionData, outcomes }
-    if (partitionData.length === 0 && job.pace.endsStep()) yield
-    for (let at = 0; at < partitionData.length; at++) {
-      const { index: partition, records: batch } = partitionData[at] as Partitions[number]
-      if (rejection !== null) outcomes[at] = rejection
-      else if (!topic || !rules) outcomes[at] = byId ? unknownTopicId : unknownPartition
-      else if (partitionOf(topic, partition) === undefined) outcomes[at] = unknownPartition
-      else if (batch !== null && needsCodec(batch, rules)) {
-        outcomes[at] = unchecked
-        deferred.push({ batch, rules, topicId: topic.id, partition, outcomes, outcomeIndex: at })
-      } else {
-        const valid = validateProduceBatch(batch, rules)
-        outcomes[at] = valid.ok
-          ? toAppendPartition(request, topic.id, partition, batch as Uint8Array, valid.header)
-          : valid
-      }
-      if (job.pace.endsStep(weightOf(batch))) yield
+function checkTopics(job: ProduceJob): boolean {
+  const topicData = job.topicData as readonly TopicData[]
+  for (; job.topicCount < topicData.length; job.topicCount++, job.topicPosition = 0) {
+    const data = topicData[job.topicCount] as TopicData
+    const { partitionData } = data
+    let topic = job.topics[job.topicCount]
+    if (topic === undefined) {
+      topic = job.topics[job.topicCount] = checkTopic(data, job)
+      if (partitionData.length === 0 && job.pace.endsStep()) return false
+    }
+    while (job.topicPosition < partitionData.length) {
+      const { index, records } = partitionData[job.topicPosition] as (typeof partitionData)[number]
+      const partition = new ProducedPartition(topic, index, records)
+      job.all[job.position++] = topic.partitionResponses[job.topicPosition++] = partition
+      checkPartition(partition, job)
+      if (job.pace.endsStep(weightOf(partition.sizeBytes))) return false
     }
   }
-  return checks
+  job.topicData = null
+  return true
 }
 
-const unknownTopicId: Rejected = { errorCode: errorCodes.UNKNOWN_TOPIC_ID }
-const unknownPartition: Rejected = { errorCode: errorCodes.UNKNOWN_TOPIC_OR_PARTITION }
-/** A placeholder until `checkBatches` returns. */
-const unchecked: Rejected = { errorCode: errorCodes.UNKNOWN_SERVER_ERROR }
+const unknownTopicId: Rejection = { errorCode: errorCodes.UNKNOWN_TOPIC_ID }
+const unknownPartition: Rejection = { errorCode: errorCodes.UNKNOWN_TOPIC_OR_PARTITION }
+const missingTransactionalId: Rejection = {
+  errorCode: errorCodes.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
+}
+
+function checkTopic({ name, topicId, partitionData }: TopicData, job: ProduceJob): ProducedTopic {
+  const { apiVersion } = job.context.header
+  const byId = apiVersion >= 13
+  const image = byId ? job.image.topicsById.get(topicId) : job.image.topicsByName.get(name)
+  const ifUnknown = byId ? unknownTopicId : unknownPartition
+  return {
+    name,
+    topicId,
+    partitionResponses: arrayOfLength(partitionData.length),
+    image,
+    rules: image && batchRules(image, apiVersion, job.context, job.image),
+    rejection: validateAcksAndTopic(job, image) ?? (image === undefined ? ifUnknown : null),
+  }
+}
 
 function validateAcksAndTopic(
-  { acks, transactionalId }: Request,
+  { acks, transactionalId }: ProduceJob,
   topic: TopicImage | undefined,
-): Rejected | null {
+): Rejection | null {
   if (acks !== 0 && acks !== 1 && acks !== -1)
     return { errorCode: errorCodes.INVALID_REQUIRED_ACKS }
   // The leader checks every append, but verification would add the partition to the transaction.
@@ -148,42 +90,61 @@ function validateAcksAndTopic(
   return { errorCode: errorCodes.INVALID_TOPIC_EXCEPTION, errorMessage }
 }
 
-function* applyCheckResults(
-  request: Request,
-  checks: Checks,
-  deferred: readonly DeferredBatch[],
-  { data, bytes }: JobPayload<readonly BatchCheckResult[]>,
-  job: ProduceJob,
-): Steps<Checks> {
-  let changedCount = 0
-  for (const [
-    index,
-    { batch: originalBatch, topicId, partition, outcomes, outcomeIndex },
-  ] of deferred.entries()) {
-    const checkResult = data[index] as BatchCheckResult
-    if (typeof checkResult !== 'string') outcomes[outcomeIndex] = checkResult
-    else {
-      const batch = checkResult === 'same' ? originalBatch : (bytes[changedCount++] as Uint8Array)
-      outcomes[outcomeIndex] = toAppendPartition(
-        request,
-        topicId,
-        partition,
-        batch,
-        readBatchHeader(batch, 0),
-      )
-    }
-    if (job.pace.endsStep()) yield
-  }
-  return checks
+function checkPartition(partition: ProducedPartition, job: ProduceJob): void {
+  const { topic, index, records } = partition
+  if (topic.rejection !== null) return partition.reject(topic.rejection)
+  if (partitionOf(topic.image, index) === undefined) return partition.reject(unknownPartition)
+  const rules = topic.rules as BatchRules
+  if (records !== null && needsCodec(records, rules))
+    return void (job.deferred ??= []).push(partition)
+  const validation = validateProduceBatch(records, rules)
+  if (validation.ok) accept(partition, records as Uint8Array, validation.header, job)
+  else partition.reject(validation)
 }
 
-const toAppendPartition = (
-  request: Request,
-  topicId: TopicId,
-  partition: number,
+function accept(
+  partition: ProducedPartition,
   batch: Uint8Array,
   header: BatchHeader,
-): BatchOutcome =>
-  header.isTransactional && request.transactionalId === null
-    ? { errorCode: errorCodes.TRANSACTIONAL_ID_AUTHORIZATION_FAILED }
-    : { topicId, partition, batch, header }
+  job: ProduceJob,
+): void {
+  if (header.isTransactional && job.transactionalId === null)
+    return partition.reject(missingTransactionalId)
+  const topicId = (partition.topic.image as TopicImage).id
+  partition.valid = { topicId, partition: partition.index, batch, header }
+}
+
+function checkDeferred(job: ProduceJob): void | Promise<void> {
+  const { deferred, context } = job
+  if (deferred === null) return
+  const result = context.threads.run(checkBatches, {
+    data: deferred.map(({ topic }) => topic.rules as BatchRules),
+    bytes: deferred.map(({ records }) => records as Uint8Array),
+  })
+  if (!(result instanceof Promise)) return applyCheckResults(deferred, result, job)
+  return result.then(completed => {
+    context.quota?.chargeWorkerTime(completed.elapsedMs)
+    return applyCheckResults(deferred, completed, job)
+  })
+}
+
+function applyCheckResults(
+  deferred: readonly ProducedPartition[],
+  { data, bytes }: JobPayload<readonly BatchCheckResult[]>,
+  job: ProduceJob,
+): void | Promise<void> {
+  let changedCount = 0
+  return job.runPhase(() => {
+    while (job.position < deferred.length) {
+      const partition = deferred[job.position] as ProducedPartition
+      const result = data[job.position++] as BatchCheckResult
+      if (typeof result !== 'string') partition.reject(result)
+      else {
+        const batch = (result === 'same' ? partition.records : bytes[changedCount++]) as Uint8Array
+        accept(partition, batch, readBatchHeader(batch, 0), job)
+      }
+      if (job.pace.endsStep()) return false
+    }
+    return true
+  })
+}

@@ -81,6 +81,8 @@ export interface AppendOptions {
   readonly guard?: TransactionGuard
   /** The transaction version of a marker. The default is 0. */
   readonly markerVersion?: number
+  /** The batch's header, if the caller has parsed it. The append sets its offsets and epoch. */
+  readonly header?: BatchHeader
 }
 
 interface OffsetSpan {

@@ -113,6 +113,14 @@ export class FullDisks {
     const isTooLarge = batch.length > partition.log.diskCapacity.availableBytesFor('replication')
     if (!isTooLarge && !this.isAnyFull) return null
     const usesReserve = header.isControl || internalTopics.has(partition.topicName)
+    return this.#findFullDisk(partition, usesReserve, isTooLarge)
+  }
+
+  #findFullDisk(
+    partition: Partition,
+    usesReserve: boolean,
+    isTooLarge: boolean,
+  ): DiskFullError | null {
     const fullBrokerId = [this.#brokerId, ...partition.isr].find(
       id =>
         this.isFull(id, partition, usesReserve) ||

@@ -1,36 +1,20 @@
-import type { Clock, Offset } from '@trimaran/common'
+import type { Clock } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
-import type { PartitionTable } from '../partition-table.ts'
 import type { Partition } from '../partition.ts'
-import type { AppendRequest, AppendResult } from '../types.ts'
+import type { AppendedPart, OpenProduce, ProduceListener } from './open-produce.ts'
 
 /** A directory that completes no produce for this long is stalled. A slow one keeps completing. */
 const writeStallMs = 2_000
 
-interface Context {
-  readonly clock: Clock
-  readonly table: Pick<PartitionTable, 'get'>
-}
-
-interface Produce {
-  complete(index: number, errorCode: number): void
-}
-
-interface Part {
-  readonly index: number
-  readonly partition: Partition
-  readonly endOffset: Offset
-}
-
 interface Directory {
   readonly path: string
-  readonly waiting: Map<Produce, Part[]>
+  readonly waiting: Map<OpenProduce, AppendedPart[]>
   /** Whole requests, because a request holds all of its memory until its last part completes. */
   requestBytes: number
   completedCount: number
   isCheckScheduled: boolean
   /** Produces are rejected until this part has been written. */
-  stalledPart: Part | null
+  stalledPart: AppendedPart | null
 }
 
 /**
@@ -40,12 +24,10 @@ interface Directory {
  */
 export class DirectoryRequestQuotas {
   readonly #clock: Clock
-  readonly #table: Context['table']
   readonly #shareBytes: number
   readonly #directories = new Map<string, Directory>()
 
-  constructor({ clock, table }: Context, shareBytes: number) {
-    this.#table = table
+  constructor({ clock }: { readonly clock: Clock }, shareBytes: number) {
     this.#clock = clock
     this.#shareBytes = shareBytes
   }
@@ -58,32 +40,30 @@ export class DirectoryRequestQuotas {
     return directory.stalledPart !== null
   }
 
-  /** Tracks a delayed produce until `response` resolves, without retaining its batches. */
-  track(
-    parts: AppendRequest['partitions'],
-    results: readonly AppendResult[],
-    produce: Produce,
-    response: Promise<unknown>,
-  ): void {
-    const requestBytes = parts.reduce((sum, { batch }) => sum + batch.length, 0)
-    for (const [index, name] of parts.entries()) {
-      const partition = this.#table.get(name.topicId, name.partition)
-      const result = results[index]
-      if (partition === undefined || result?.errorCode !== errorCodes.NONE) continue
-      const part = { index, partition, endOffset: result.lastOffset + 1 }
-      this.#trackPart(produce, part, requestBytes, response)
+  /** Tracks a delayed produce until the returned listener gets its results, and passes them on. */
+  track(produce: OpenProduce, listener: ProduceListener): ProduceListener {
+    const { promise: completed, resolve } = Promise.withResolvers<void>()
+    for (const part of produce.parts) {
+      if (part !== undefined && produce.results[part.index]?.errorCode === errorCodes.NONE)
+        this.#trackPart(produce, part, completed)
+    }
+    return {
+      onResults(results) {
+        resolve()
+        listener.onResults(results)
+      },
     }
   }
 
-  #trackPart(produce: Produce, part: Part, requestBytes: number, response: Promise<unknown>): void {
+  #trackPart(produce: OpenProduce, part: AppendedPart, completed: Promise<void>): void {
     const directory = this.#directoryOf(part.partition.log.logDirectory)
     const parts = directory.waiting.get(produce)
     if (parts !== undefined) return void parts.push(part)
     directory.waiting.set(produce, [part])
-    directory.requestBytes += requestBytes
-    void response.then(() => {
+    directory.requestBytes += produce.recordBytes
+    void completed.then(() => {
       directory.waiting.delete(produce)
-      directory.requestBytes -= requestBytes
+      directory.requestBytes -= produce.recordBytes
       if (!isUnwritten(part, directory)) directory.completedCount++
     })
     this.#scheduleCheck(directory)
@@ -123,7 +103,7 @@ export class DirectoryRequestQuotas {
   }
 }
 
-const isUnwritten = ({ partition, endOffset }: Part, { path }: Directory): boolean =>
+const isUnwritten = ({ partition, endOffset }: AppendedPart, { path }: Directory): boolean =>
   !partition.log.isClosed &&
   partition.log.logDirectory === path &&
   partition.durableEndOffset < Math.min(endOffset, partition.logEndOffset)

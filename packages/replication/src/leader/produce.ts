@@ -1,18 +1,10 @@
-import {
-  arrayOfLength,
-  ClusterError,
-  type Offset,
-  type Timer,
-  type TimerQueue,
-} from '@trimaran/common'
+import { ClusterError, type Offset } from '@trimaran/common'
 import { findDuplicate } from '@trimaran/log'
 import { readOnlyReason } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
 import type { Services } from '../services.ts'
-import type { ProducePart } from '../partition-waiters.ts'
 import type { Partition } from '../partition.ts'
 import type {
-  Acks,
   AppendPartition,
   AppendRequest,
   AppendResult,
@@ -20,9 +12,16 @@ import type {
   PartitionName,
 } from '../types.ts'
 import type { LeaderSide } from './leader-side.ts'
+import {
+  type AppendedPart,
+  OpenProduce,
+  type ProduceContext,
+  type ProduceListener,
+  type ProduceOptions,
+  recordAcknowledged,
+} from './open-produce.ts'
 import { RejectedWrites, type RejectedWritesServices } from './rejected-writes.ts'
 import { WideProduces } from './wide-produce.ts'
-import type { WriteWindow } from './write-window.ts'
 import { DirectoryRequestQuotas } from '../jbod.lazy.ts'
 
 type Context = Services<
@@ -43,21 +42,6 @@ type Context = Services<
     } | null
   }
 
-type ProduceOptions = Omit<AppendRequest, 'partitions'>
-
-/** A produce between `begin` and `finish`. */
-export interface OpenProduce {
-  readonly options: ProduceOptions
-  /** The number of batches so far. Until `finish`, the arrays may be longer. */
-  count: number
-  readonly parts: (AppendPartition | MirrorAppend)[]
-  readonly results: AppendResult[]
-  readonly delayed: DelayedProduce
-  /** Set for a wide produce, which must consult it before each append. */
-  readonly window: WriteWindow | null
-  awaitsFollowers: boolean
-}
-
 /**
  * The minimum timeout of an acks=1 produce that waits for followers (see `LeaderAcks`). Kafka never
  * times out acks=1, so a short `timeoutMs` must not fail a produce that would succeed. This value
@@ -65,8 +49,6 @@ export interface OpenProduce {
  * without its confirmation.
  */
 const leaderAckTimeoutMinMs = 15_000
-/** Most produces complete within this time, and need no check of their request memory. */
-const writtenCheckIntervalMs = 100
 
 /**
  * Appends the batches of producers and coordinators to the logs that this broker leads.
@@ -83,17 +65,22 @@ export class Produces {
   readonly #rejectedWrites: RejectedWrites
   readonly #directoryQuotas: DirectoryRequestQuotas | null
   readonly wide: WideProduces
-  delayedCount = 0
+  readonly #shared: ProduceContext
 
   constructor(context: Context, leaderSide: LeaderSide) {
     this.#context = context
     this.#leaderSide = leaderSide
     this.wide = new WideProduces(context)
     this.#rejectedWrites = new RejectedWrites(context)
-    const { jbod, config } = context
+    const { jbod, config, clock, metrics, timers } = context
+    this.#shared = { clock, metrics, timers, delayedCount: 0 }
     this.#directoryQuotas =
       jbod &&
       new DirectoryRequestQuotas(context, (config.requestBytesMax ?? Infinity) / jbod.dirs.length)
+  }
+
+  get delayedCount(): number {
+    return this.#shared.delayedCount
   }
 
   /**
@@ -111,9 +98,14 @@ export class Produces {
   appendOrDelay(
     request: AppendRequest,
   ): readonly AppendResult[] | Promise<readonly AppendResult[]> {
-    const produce = this.begin(request, request.partitions.length)
-    for (const part of request.partitions) this.appendTo(produce, part)
-    return this.finish(produce)
+    // The produce retains its options, so they must not include the batches.
+    const { acks, timeoutMs, holdsRequestMemory = false, partitions } = request
+    const produce = this.begin({ acks, timeoutMs, holdsRequestMemory }, partitions.length)
+    for (const part of partitions) this.appendTo(produce, part)
+    if (!produce.isPending) return produce.results
+    const { promise, resolve } = Promise.withResolvers<readonly AppendResult[]>()
+    this.finish(produce, { onResults: resolve })
+    return promise
   }
 
   /**
@@ -121,16 +113,9 @@ export class Produces {
    * them. `partitionCount` decides whether a client's produce is wide (`wide-produce.ts`).
    */
   begin(options: ProduceOptions, partitionCount = 0, client?: object): OpenProduce {
-    const results = arrayOfLength<AppendResult>(partitionCount)
-    return {
-      options,
-      count: 0,
-      parts: arrayOfLength(partitionCount),
-      results,
-      delayed: new DelayedProduce(this.#context, results),
-      window: this.wide.begin(partitionCount, options.timeoutMs ?? Infinity, client),
-      awaitsFollowers: false,
-    }
+    const nowMs = this.#context.clock.monotonicMs()
+    const window = this.wide.begin(partitionCount, options.timeoutMs ?? Infinity, client, nowMs)
+    return new OpenProduce(this.#shared, options, partitionCount, window, nowMs)
   }
 
   /**
@@ -138,49 +123,46 @@ export class Produces {
    * registration could miss the end of the leadership, and acknowledge a truncated batch.
    */
   appendTo(produce: OpenProduce, part: AppendPartition | MirrorAppend): void {
-    const { options, results, delayed } = produce
+    const { acks } = produce.options
     const partition = this.#context.table.get(part.topicId, part.partition)
+    if (produce.window !== null) produce.lastStepMs = this.#context.clock.monotonicMs()
     const result = this.#appendBatch(partition, part, produce)
     const index = produce.count++
-    results[index] = result
-    produce.parts[index] = part
+    produce.results[index] = result
+    produce.recordBytes += part.batch.length
     if (!partition || result.errorCode !== errorCodes.NONE) return
     const endOffset = result.lastOffset + 1
-    delayed.logs[index] = partition.log
-    produce.window?.add(partition, endOffset, options.acks)
-    if (options.acks === 1 && partition.leading) {
-      const { acks } = this.#leaderSide
-      produce.awaitsFollowers ||= acks.appliesTo(partition)
-      if (acks.onAppend(partition, partition.leading, endOffset))
-        recordAcknowledged(partition, result)
-      else acks.delayUntilSafe(partition, endOffset, delayed.waitFor(index, partition))
+    const appended = { produce, index, partition, endOffset, isPending: false }
+    produce.parts[index] = appended
+    produce.window?.add(partition, endOffset, acks)
+    if (acks === 1 && partition.leading) {
+      const leaderAcks = this.#leaderSide.acks
+      produce.awaitsFollowers ||= leaderAcks.appliesTo(partition)
+      if (leaderAcks.onAppend(partition, partition.leading, endOffset)) recordAcknowledged(appended)
+      else leaderAcks.delayUntilSafe(partition, endOffset, produce.waitFor(appended))
     } else {
       // acks=0 produces are delayed too, for backpressure: the connection accepts more requests
       // only once this one is written.
-      delayUnlessSatisfied(partition, endOffset, options.acks, delayed, index)
-      produce.awaitsFollowers ||=
-        options.acks === -1 && (partition.leading?.isrState.isr.size ?? 0) > 1
+      delayUnlessSatisfied(appended, produce)
+      produce.awaitsFollowers ||= acks === -1 && (partition.leading?.isrState.isr.size ?? 0) > 1
     }
   }
 
-  /**
-   * Returns the results once `acks` is satisfied. This method must not create closures, which would
-   * retain the batches while the produce is delayed.
-   */
-  finish(produce: OpenProduce): readonly AppendResult[] | Promise<readonly AppendResult[]> {
-    const { options, count, parts, results, delayed } = produce
-    if (count < results.length) results.length = parts.length = count
-    if (!delayed.isPending) return results
-    const response = this.#whenComplete(delayed, options.acks)
-    if (options.holdsRequestMemory) this.#directoryQuotas?.track(parts, results, delayed, response)
+  /** Passes the results to the listener once `acks` is satisfied, which may be at once. */
+  finish(produce: OpenProduce, listener: ProduceListener): void {
+    const { options, count, results } = produce
+    if (count < results.length) results.length = count
+    if (!produce.isPending) return listener.onResults(results)
+    const quotas = options.holdsRequestMemory ? this.#directoryQuotas : null
+    produce.delay(quotas?.track(produce, listener) ?? listener)
     // Only a produce that waits for followers can time out. Any other waits for the disk, whatever
     // `timeoutMs` is.
     if (produce.awaitsFollowers && options.timeoutMs !== null) {
       const timeoutMs = Math.max(options.timeoutMs, options.acks === 1 ? leaderAckTimeoutMinMs : 0)
       const leftMs = timeoutMs - (produce.window?.commitWaitMs ?? 0)
-      delayed.startTimer(this.#context.clock.monotonicMs() + leftMs, options.onWritten)
+      const deadlineMs = this.#context.clock.monotonicMs() + leftMs
+      produce.startTimer(deadlineMs, options.onWritten !== undefined)
     }
-    return response
   }
 
   /**
@@ -215,8 +197,9 @@ export class Produces {
   #appendBatch(
     partition: Partition | undefined,
     part: AppendPartition | MirrorAppend,
-    { options: { acks, holdsRequestMemory }, window }: OpenProduce,
+    produce: OpenProduce,
   ): AppendResult {
+    const { acks, holdsRequestMemory } = produce.options
     const { table, clock, metrics } = this.#context
     if (!partition) {
       return rejectedResult(
@@ -251,7 +234,6 @@ export class Produces {
         errorMessage: 'The log directory does not respond.',
       }
     const endBefore = log.logEndOffset
-    const startMs = clock.monotonicMs()
     try {
       const appended =
         'write' in part
@@ -263,12 +245,13 @@ export class Produces {
       // The log does not grow if the batch is a duplicate from a producer retry.
       if (log.logEndOffset !== endBefore) {
         const nowMs = clock.monotonicMs()
-        metrics.appendTime.record(nowMs - startMs)
+        metrics.appendTime.record(nowMs - produce.lastStepMs)
+        produce.lastStepMs = nowMs
         metrics.batchBytes.record(part.batch.length)
         this.#context.bulkReads.onAppend(part.batch.length)
         metrics.batchRecords.record(part.header.recordCount)
         if (acks === -1) this.#leaderSide.syncPolicy.onAcksAll(partition, leading, part.header)
-        this.#leaderSide.onAppend(partition, nowMs, window !== null)
+        this.#leaderSide.onAppend(partition, nowMs, produce.window !== null)
       }
       return {
         errorCode: errorCodes.NONE,
@@ -284,134 +267,28 @@ export class Produces {
       return rejectedResult(this.#context.storageErrors.codeForOffline(partition))
     }
   }
-
-  #whenComplete(delayed: DelayedProduce, acks: Acks): Promise<readonly AppendResult[]> {
-    const { clock, metrics } = this.#context
-    const { promise, resolve } = Promise.withResolvers<readonly AppendResult[]>()
-    const delayedAtMs = clock.monotonicMs()
-    this.delayedCount++
-    delayed.respond = response => {
-      this.delayedCount--
-      if (acks === -1 && response.every(isAcknowledged))
-        metrics.replicationTime.record(clock.monotonicMs() - delayedAtMs)
-      resolve(response)
-    }
-    return promise
-  }
 }
 
 /**
  * Delays one partition of the produce, unless `acks` is already satisfied. A duplicate batch waits
  * like the original.
  */
-function delayUnlessSatisfied(
-  partition: Partition,
-  endOffset: Offset,
-  acks: Acks,
-  produce: DelayedProduce,
-  index: number,
-): void {
+function delayUnlessSatisfied(part: AppendedPart, produce: OpenProduce): void {
+  const { partition, endOffset } = part
   if (!partition.leading) {
     // The log failed during the append.
-    produce.fail(index, errorCodes.KAFKA_STORAGE_ERROR)
-  } else if (acks === -1) {
+    produce.fail(part.index, errorCodes.KAFKA_STORAGE_ERROR)
+  } else if (produce.options.acks === -1) {
     if (partition.highWatermark < endOffset)
-      partition.ensureWaiters().delayUntilCommitted(endOffset, produce.waitFor(index))
+      partition.ensureWaiters().delayUntilCommitted(endOffset, produce.waitFor(part))
   } else if (partition.durableEndOffset < endOffset) {
-    partition.ensureWaiters().delayUntilDurable(endOffset, produce.waitFor(index))
+    partition.ensureWaiters().delayUntilDurable(endOffset, produce.waitFor(part))
   }
 }
 
 function isRetry(partition: Partition, { header }: AppendPartition): boolean {
   const producer = partition.producer(header.producerId)
   return producer !== undefined && findDuplicate(producer, header) !== undefined
-}
-
-function recordAcknowledged(partition: Partition, { lastOffset }: AppendResult): void {
-  partition.acknowledgedEndOffset = Math.max(partition.acknowledgedEndOffset, lastOffset + 1)
-  partition.leading?.onAcknowledged(lastOffset + 1)
-}
-
-/**
- * An appended produce that waits for all of its partitions. Each result is a success until that
- * partition fails.
- */
-class DelayedProduce {
-  /** The log of each appended batch. */
-  readonly logs: Partition['log'][]
-  /** Null while batches are still being appended, although earlier ones may complete. */
-  respond: ((results: readonly AppendResult[]) => void) | null = null
-  readonly #clock: Context['clock']
-  readonly #timers: TimerQueue
-  readonly #results: AppendResult[]
-  /**
-   * Undefined at the indexes that are not pending. With acks=1, the others have the partition that
-   * tracks acknowledgements.
-   */
-  readonly #pending: (Partition | null | undefined)[]
-  #pendingCount = 0
-  #timer: Timer | null = null
-
-  constructor({ clock, timers }: Pick<Context, 'clock' | 'timers'>, results: AppendResult[]) {
-    this.#clock = clock
-    this.#timers = timers
-    this.#results = results
-    this.logs = arrayOfLength(results.length)
-    this.#pending = arrayOfLength(results.length)
-  }
-
-  waitFor(index: number, partition: Partition | null = null): ProducePart {
-    this.#pending[index] = partition
-    this.#pendingCount++
-    return { produce: this, index }
-  }
-
-  /**
-   * Fails the partitions still pending at the deadline with REQUEST_TIMED_OUT. Their records stay
-   * in the log.
-   */
-  startTimer(deadlineMs: number, onWritten?: () => void): void {
-    const checkMs = onWritten ? this.#clock.monotonicMs() + writtenCheckIntervalMs : Infinity
-    this.#timer = this.#timers.scheduleAt(Math.min(checkMs, deadlineMs), () => {
-      if (checkMs < deadlineMs) {
-        const isWritten = this.#isWritten
-        this.startTimer(deadlineMs, isWritten ? undefined : onWritten)
-        if (isWritten) onWritten?.()
-        return
-      }
-      for (const index of this.#pending.keys()) {
-        this.complete(index, errorCodes.REQUEST_TIMED_OUT)
-      }
-    })
-  }
-
-  get #isWritten(): boolean {
-    return this.logs.every(
-      (log, index) =>
-        this.#pending[index] === undefined ||
-        log.writtenEndOffset > (this.#results[index] as AppendResult).lastOffset,
-    )
-  }
-
-  get isPending(): boolean {
-    return this.#pendingCount > 0
-  }
-
-  /** Records the error of one partition without completing the produce. */
-  fail(index: number, errorCode: number): void {
-    this.#results[index] = { ...(this.#results[index] as AppendResult), errorCode }
-  }
-
-  complete(index: number, errorCode: number): void {
-    const partition = this.#pending[index]
-    if (partition === undefined) return
-    this.#pending[index] = undefined
-    if (errorCode !== errorCodes.NONE) this.fail(index, errorCode)
-    else if (partition) recordAcknowledged(partition, this.#results[index] as AppendResult)
-    if (--this.#pendingCount > 0) return
-    if (this.#timer) this.#timers.cancel(this.#timer)
-    this.respond?.(this.#results)
-  }
 }
 
 function rejectedResult(
@@ -428,5 +305,3 @@ function rejectedResult(
   }
   return currentLeader ? { ...result, currentLeader } : result
 }
-
-const isAcknowledged = (result: AppendResult): boolean => result.errorCode === errorCodes.NONE

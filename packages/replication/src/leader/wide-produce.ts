@@ -48,7 +48,12 @@ export class WideProduces {
   }
 
   /** Records a produce, and returns its window if it is wide. A coordinator's has no client. */
-  begin(partitionCount: number, timeoutMs: number, client?: object): WriteWindow | null {
+  begin(
+    partitionCount: number,
+    timeoutMs: number,
+    client: object | undefined,
+    nowMs: number,
+  ): WriteWindow | null {
     const { clock, jbod } = this.#context
     if (client !== undefined && isWide(clock, partitionCount)) {
       // The requests of a wide producer vary in size, and must not count as its own competition.
@@ -59,7 +64,7 @@ export class WideProduces {
     }
     if (client === undefined || !this.#wideClients.has(client)) {
       this.#lastSmallClient = client
-      this.#lastSmallMs = clock.monotonicMs()
+      this.#lastSmallMs = nowMs
     }
     return null
   }

@@ -128,7 +128,11 @@ export class DeletedPrefixes {
   /** Called after every change of the ISR or of a follower's position. */
   transferIfNeeded(partition: Partition, leading: LeaderState): void {
     const prefix = this.#context.missingPrefixes.get(partition.log)
-    if (prefix === null) return this.#serve(partition)
+    if (prefix === null) this.#serve(partition)
+    else this.#transferOrServe(partition, leading, prefix)
+  }
+
+  #transferOrServe(partition: Partition, leading: LeaderState, prefix: MissingPrefix): void {
     const best = this.#chooseSuccessor(partition, leading)
     const hasBetterLeader = best !== undefined
     if (decide({ fault: 'missingPrefix', role: 'leader', hasBetterLeader }).action === 'serve') {

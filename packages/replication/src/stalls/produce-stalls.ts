@@ -18,7 +18,7 @@ export interface PendingProduce {
   readonly startMs: number
   readonly acks: number
   /** In the order of the results. It is a function, because most requests never need the list. */
-  readonly partitions: () => readonly PartitionName[]
+  partitions(): readonly PartitionName[]
 }
 
 interface Failure {
@@ -56,10 +56,10 @@ export class ProduceStalls {
 
   *list(thresholdMs: number, pending: Iterable<PendingProduce>): Generator<RequestStall> {
     const nowMs = this.#context.clock.monotonicMs()
-    for (const { startMs, partitions } of pending) {
-      const forMs = nowMs - startMs
+    for (const produce of pending) {
+      const forMs = nowMs - produce.startMs
       if (forMs < thresholdMs) continue
-      const all = partitions()
+      const all = produce.partitions()
       const uncommitted = all.filter(name => {
         const hosted = this.#hosted(name)
         return hosted !== undefined && hosted.highWatermark < hosted.logEndOffset

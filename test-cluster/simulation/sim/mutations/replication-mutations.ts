@@ -292,10 +292,10 @@ export const replicationMutations = {
     row: null,
     rule: 'a produce overtakes an earlier one of its connection that is being appended in slices',
     edits: [
-      at('broker/src/api/00-produce.ts')(
-        'if (transactionalId === null) return job.run(append(request, checks, null, job, context))',
+      at('broker/src/produce/produce-appends.ts')(
+        'if (transactionalId === null) return append(job)',
         `if (transactionalId === null) {
-          const appended = job.run(append(request, checks, null, job, context))
+          const appended = append(job)
           if (!(appended instanceof Promise)) return appended
           return { response: appended.then(each => each.response) }
         }`,
