@@ -172,3 +172,21 @@ test('every concurrent send resolves after the buffer was full', async () => {
   expect(deliveries.flatMap(({ records }) => records)).toHaveLength(400)
   expect(resolved).toBe(400)
 })
+
+test('sendAll waits for a full buffer, and keeps the records before an error', async () => {
+  await using cluster = await startCluster({ nodes: 1 })
+  await cluster.createTopic({ name: 'orders', partitions: 2 })
+  const client = new ClusterClient({ bootstrapServers: cluster.bootstrapServers })
+  const { producer, deliveries } = await openProducer(client, { bufferBytes: 60 })
+  await producer.sendAll(['a', 'b', 'c'].map(text), () => 1)
+  expect(deliveries).toMatchObject([{ partition: 1, records: { length: 3 }, error: null }])
+  const [valid, invalid] = [text('d'), text('e')]
+  const partitionOf = (record: object): number => {
+    if (record === invalid) throw new Error('no partition')
+    return 0
+  }
+  await expect(producer.sendAll([valid, invalid], partitionOf)).rejects.toThrow('no partition')
+  await producer.flush()
+  await client.close()
+  expect(deliveries.slice(1)).toMatchObject([{ partition: 0, records: [valid], error: null }])
+})

@@ -18,16 +18,18 @@ export async function* readLines(input: AsyncIterable<Uint8Array>): AsyncGenerat
     const lines: Buffer[] = []
     let index = endedWithCr && chunk[0] === LF ? 1 : 0
     if (chunk.length > 0) endedWithCr = chunk.at(-1) === CR
-    let nextCr = chunk.indexOf(CR, index)
-    let nextLf = chunk.indexOf(LF, index)
+    // Each search of a buffer is a call into native code. In Latin-1, a character is one byte.
+    const text = chunk.toString('latin1')
+    let nextCr = text.indexOf('\r', index)
+    let nextLf = text.indexOf('\n', index)
     while (nextCr >= 0 || nextLf >= 0) {
       const end = nextCr < 0 || (nextLf >= 0 && nextLf < nextCr) ? nextLf : nextCr
       lines.push(joinChunks(partialLine, chunk.subarray(index, end)))
       if (partialLine.length > 0) partialLine = []
       index = end + 1
       if (end === nextCr && nextLf === index) index++
-      if (nextCr >= 0 && nextCr < index) nextCr = chunk.indexOf(CR, index)
-      if (nextLf >= 0 && nextLf < index) nextLf = chunk.indexOf(LF, index)
+      if (nextCr >= 0 && nextCr < index) nextCr = text.indexOf('\r', index)
+      if (nextLf >= 0 && nextLf < index) nextLf = text.indexOf('\n', index)
     }
     if (index < chunk.length) partialLine.push(chunk.subarray(index))
     if (lines.length > 0) yield lines

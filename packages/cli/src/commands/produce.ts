@@ -1,3 +1,5 @@
+import { createReadStream, fstatSync } from 'node:fs'
+import type { Readable } from 'node:stream'
 import { errorCodes, type Compression } from '@trimaran/protocol'
 import {
   Producer,
@@ -23,6 +25,12 @@ interface ProduceOptions extends ClientCommandOptions, EncoderOptions {
 
 /** How long a record waits for its batch to fill. */
 const lingerMs = 5
+/**
+ * Two batches per partition keep the broker busy. Records that wait in a longer queue survive into
+ * the old generation of the heap, where they cost more to collect.
+ */
+const bufferBytes = { perPartition: 512 * 1024, min: 2 * 1024 * 1024, max: 32 * 1024 * 1024 }
+const fileReadBytes = 256 * 1024
 
 /**
  * Produces one record per line of standard input. The exit code is 4 if some lines were not
@@ -46,18 +54,23 @@ export async function produce(topic: string, options: ProduceOptions): Promise<v
       }
     }
     const acks = options.acks === 'all' ? -1 : options.acks === '1' ? 1 : 0
+    const { perPartition, min, max } = bufferBytes
     const producer = new Producer(client, {
       topic,
       acks,
+      bufferBytes: Math.min(max, Math.max(min, perPartition * metadata.partitions.length)),
       compression: options.compression,
       onDelivery,
       onDelay: delay => process.stderr.write(`${delayText(topic, delay)}\n`),
     })
     await producer.open()
     const startedMs = performance.now()
+    const input = openStandardInput()
     try {
-      await send(producer, metadata, read(process.stdin, encode))
+      await send(producer, metadata, read(input, encode))
     } finally {
+      // An open pipe would keep the process alive.
+      input.destroy()
       // If a line cannot be read, the lines before it are still sent.
       await producer.flush()
     }
@@ -78,6 +91,12 @@ export async function produce(topic: string, options: ProduceOptions): Promise<v
     }
   })
 }
+
+/** Each read of a file passes through the thread pool, so larger reads than Node's are cheaper. */
+const openStandardInput = (): Readable =>
+  fstatSync(0).isFile()
+    ? createReadStream('', { fd: 0, autoClose: false, highWaterMark: fileReadBytes })
+    : process.stdin
 
 const hasSchemaOptions = (options: ProduceOptions): boolean =>
   'registry' in options.registry ||
@@ -118,13 +137,12 @@ async function send(
   topic: TopicMetadata,
   chunks: AsyncIterable<Iterable<InputRecord>>,
 ): Promise<void> {
+  const partitionOf = ({ partition }: InputRecord): number | undefined =>
+    partition === undefined ? undefined : selectPartitionIds(topic, partition)[0]
   let linger: NodeJS.Timeout | null = null
   try {
     for await (const records of chunks) {
-      for (const record of records) {
-        if (record.partition !== undefined) selectPartitionIds(topic, record.partition)
-        await producer.send(record, record.partition)
-      }
+      await producer.sendAll(records, partitionOf)
       linger ??= setTimeout(() => {
         linger = null
         void producer.flush()
@@ -132,7 +150,5 @@ async function send(
     }
   } finally {
     if (linger !== null) clearTimeout(linger)
-    // An open pipe would keep the process alive.
-    process.stdin.destroy()
   }
 }

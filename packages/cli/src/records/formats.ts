@@ -34,9 +34,10 @@ export function createRecordFormatter(options: FormatOptions): RecordFormatter {
     )
   }
   const fields = buildPlaceholders(options)
-  const parts = pattern.split(/(%.)/).map((piece, index): Field => {
+  const parts = pattern.split(/(%.)/).flatMap((piece, index): Field[] => {
+    if (piece === '') return []
     const field = index % 2 === 0 ? () => piece : fields[piece]
-    if (field !== undefined) return field
+    if (field !== undefined) return [field]
     throw new UsageError(
       `Unknown --format placeholder ${piece}. Supported: ${Object.keys(fields).join(' ')}.`,
     )

@@ -142,7 +142,8 @@ function parseHeader(text: string): NonNullable<OutgoingRecord['headers']>[numbe
 function fromText(line: Buffer, separator: Buffer | null, options: InputOptions): InputRecord {
   const { keyEncoding, valueEncoding } = options
   if (separator === null) return { key: null, value: decodeInput(line, valueEncoding) }
-  const index = line.indexOf(separator)
+  // Searching for a byte is several times as fast as searching for a buffer.
+  const index = line.indexOf(separator.length === 1 ? (separator[0] as number) : separator)
   if (index < 0) {
     throw new CliError(
       `The line ${quoteForMessage(line.toString())} has no key separator ${quoteForMessage(separator.toString())}.`,

@@ -112,9 +112,10 @@ export function byLeader(
   metadata: TopicMetadata,
   partitions: readonly number[],
 ): Map<number, number[]> {
+  const wanted = new Set(partitions)
   const groups = new Map<number, number[]>()
   for (const partition of metadata.partitions) {
-    if (!partitions.includes(partition.partitionIndex) || partition.leaderId < 0) continue
+    if (!wanted.has(partition.partitionIndex) || partition.leaderId < 0) continue
     const group = groups.get(partition.leaderId)
     if (group === undefined) groups.set(partition.leaderId, [partition.partitionIndex])
     else group.push(partition.partitionIndex)
@@ -160,7 +161,7 @@ export class PartitionReader {
   #positions: readonly Position[] = []
   /** The batches that were fetched but not returned yet, with the next one last. */
   #buffered: BufferedBatch[] = []
-  readonly #topics = new Map<string, TopicMetadata>()
+  readonly #topics = new Map<string, { topicId: string; leaders: Map<number, number> }>()
   /**
    * Topics whose metadata is refreshed on next use. In-flight fetches still need the old metadata.
    */
@@ -202,7 +203,9 @@ export class PartitionReader {
     for (const position of this.#positions) {
       const leaderId = await this.#leaderOf(position)
       if (leaderId === null) continue
-      groups.set(leaderId, [...(groups.get(leaderId) ?? []), position])
+      const group = groups.get(leaderId)
+      if (group === undefined) groups.set(leaderId, [position])
+      else group.push(position)
     }
     if (groups.size === 0) {
       await sleep(retryBackoffMs)
@@ -231,14 +234,15 @@ export class PartitionReader {
   }
 
   async #leaderOf(position: Position): Promise<number | null> {
-    let metadata = this.#topics.get(position.topic)
-    if (metadata === undefined || this.#stale.has(position.topic)) {
-      metadata = await this.#client.topic(position.topic)
-      this.#topics.set(position.topic, metadata)
+    let topic = this.#topics.get(position.topic)
+    if (topic === undefined || this.#stale.has(position.topic)) {
+      const { topicId, partitions } = await this.#client.topic(position.topic)
+      const leaders = new Map(partitions.map(each => [each.partitionIndex, each.leaderId]))
+      topic = { topicId, leaders }
+      this.#topics.set(position.topic, topic)
       this.#stale.delete(position.topic)
     }
-    const leaderId =
-      metadata.partitions.find(each => each.partitionIndex === position.partition)?.leaderId ?? -1
+    const leaderId = topic.leaders.get(position.partition) ?? -1
     if (leaderId >= 0) return leaderId
     this.#stale.add(position.topic)
     return null
@@ -284,14 +288,13 @@ export class PartitionReader {
   /** Handles the errors of a fetch, and returns its batches. */
   #handleResponses(positions: readonly Position[], responses: TopicResponses): BufferedBatch[] {
     const fetched: BufferedBatch[] = []
+    const byTopic = Map.groupBy(positions, position => position.topic)
+    const names = new Map([...this.#topics].map(([name, { topicId }]) => [topicId, name]))
     for (const response of responses) {
+      const ofTopic = byTopic.get(response.topic) ?? byTopic.get(names.get(response.topicId) ?? '')
+      const byPartition = new Map(ofTopic?.map(position => [position.partition, position]))
       for (const data of response.partitions) {
-        const position = positions.find(
-          each =>
-            each.partition === data.partitionIndex &&
-            (each.topic === response.topic ||
-              this.#topics.get(each.topic)?.topicId === response.topicId),
-        )
+        const position = byPartition.get(data.partitionIndex)
         if (position === undefined) continue
         if (data.errorCode !== errorCodes.NONE) {
           this.#onError(position, data.errorCode)

@@ -51,6 +51,7 @@ interface BatchResult {
 }
 
 const deliveryTimeoutMs = 120_000
+const noHeaders: readonly never[] = []
 const requestTimeoutMs = 30_000
 const retryBackoffMs = 20
 const firstDelayReportMs = 2_000
@@ -87,7 +88,7 @@ export class BatchSender {
       records: records.map(({ key, value, headers, timestampMs }) => ({
         key,
         value,
-        headers: headers ?? [],
+        headers: headers ?? noHeaders,
         timestampMs: timestampMs ?? nowMs,
       })),
       compression: this.#options.compression ?? 'none',

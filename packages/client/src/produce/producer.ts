@@ -10,6 +10,8 @@ export interface ProducerOptions extends DeliveryOptions {
   readonly acks: -1 | 0 | 1
   /** The target batch size. A full batch is sent immediately. */
   readonly batchBytes?: number
+  /** `send` waits while more than this is buffered; 32 MiB by default. */
+  readonly bufferBytes?: number
   readonly onDelivery?: (delivery: Delivery) => void
 }
 
@@ -46,19 +48,18 @@ interface Flush extends PromiseWithResolvers<void> {
 }
 
 const defaultBatchBytes = 256 * 1024
-/**
- * `send` waits while more than this is buffered. It allows four full batches each for 32
- * partitions.
- */
-const bufferedBytesMax = 32 * 1024 * 1024
+/** This allows four full batches each for 32 partitions. */
+const defaultBufferBytes = 32 * 1024 * 1024
 
 /** The estimated per-record overhead in a batch: varint lengths, deltas and attributes. */
 const recordOverheadBytes = 24
-const estimateSize = ({ key, value, headers = [] }: OutgoingRecord): number =>
-  headers.reduce(
-    (sum, header) => sum + header.key.length + (header.value?.length ?? 0),
-    (key?.length ?? 0) + (value?.length ?? 0) + recordOverheadBytes,
-  )
+
+function estimateSize({ key, value, headers }: OutgoingRecord): number {
+  let size = (key?.length ?? 0) + (value?.length ?? 0) + recordOverheadBytes
+  if (headers !== undefined && headers.length > 0)
+    for (const header of headers) size += header.key.length + (header.value?.length ?? 0)
+  return size
+}
 
 /**
  * Takes one batch from the front of the queue: at least one record, and no more than the target
@@ -140,6 +141,25 @@ export class Producer {
   async send(record: OutgoingRecord, partition?: number): Promise<void> {
     if (this.#isOpening) await this.#opened
     if (this.#failure !== null) throw this.#failure.error
+    this.#enqueue(record, partition)
+    if (this.#isFull) await this.#untilBufferAvailable()
+  }
+
+  /**
+   * Like `send`, but it queues all records before it waits, which costs less per record. If the
+   * iterator or `partitionOf` throws, the earlier records stay queued.
+   */
+  async sendAll<Sent extends OutgoingRecord>(
+    records: Iterable<Sent>,
+    partitionOf?: (record: Sent) => number | undefined,
+  ): Promise<void> {
+    if (this.#isOpening) await this.#opened
+    if (this.#failure !== null) throw this.#failure.error
+    for (const record of records) this.#enqueue(record, partitionOf?.(record))
+    if (this.#isFull) await this.#untilBufferAvailable()
+  }
+
+  #enqueue(record: OutgoingRecord, partition: number | undefined): void {
     const queue = this.#queue(partition ?? this.#choosePartition(record))
     const bytes = estimateSize(record)
     queue.waiting.push(record)
@@ -151,11 +171,15 @@ export class Producer {
       this.#trySend(queue)
       this.#stickyPartition = -1
     }
-    if (this.#bufferedBytes > bufferedBytesMax) {
-      this.#trySendAll()
-      this.#bufferAvailable ??= Promise.withResolvers()
-      await this.#bufferAvailable.promise
-    }
+  }
+
+  get #isFull(): boolean {
+    return this.#bufferedBytes > (this.#options.bufferBytes ?? defaultBufferBytes)
+  }
+
+  #untilBufferAvailable(): Promise<void> {
+    this.#trySendAll()
+    return (this.#bufferAvailable ??= Promise.withResolvers()).promise
   }
 
   /**
@@ -230,7 +254,7 @@ export class Producer {
     this.#isInCallback = true
     this.#options.onDelivery?.(delivery)
     this.#isInCallback = false
-    const isFull = this.#bufferedBytes > bufferedBytesMax
+    const isFull = this.#isFull
     if (isFull || queue.completed < queue.flushUpTo || queue.waitingBytes >= this.#batchBytes)
       this.#trySend(queue)
     if (!isFull) {

@@ -1,4 +1,4 @@
-import { ClusterClient, type Delivery } from '@trimaran/client'
+import { ClusterClient, type Delivery, type OutgoingRecord } from '@trimaran/client'
 import { UsageError } from '@trimaran/common/tool'
 import { readLines } from '@trimaran/terminal/lines'
 import { resolveScriptCluster, clusterOptions } from '../cluster.ts'
@@ -67,16 +67,20 @@ export const consoleProducer: Script = {
       printFailed(topic, delivery)
     })
     const stop = stopSignal()
-    const afterEach = async (): Promise<void> => {
-      if (options.has('sync')) await sink.flush()
-      if (options.has('sync') && hasFailed)
-        throw new Error(`Failed to produce the record to ${topic}.`)
+    const isSync = options.has('sync')
+    let lineNumber = 0
+    const send = async (lines: readonly Buffer[]): Promise<void> => {
+      const records: OutgoingRecord[] = []
+      try {
+        for (const line of lines) records.push(read(line, ++lineNumber))
+      } finally {
+        if (records.length > 0) await sink.sendAll(records)
+      }
+      if (isSync) await sink.flush()
+      if (isSync && hasFailed) throw new Error(`Failed to produce the record to ${topic}.`)
     }
     try {
-      await sendLines(
-        async (line, lineNumber) => sink.send(read(line, lineNumber)).then(afterEach),
-        stop,
-      )
+      await sendLines(send, isSync, stop)
     } finally {
       // If a line cannot be read, the lines before it are still sent.
       await sink.flush()
@@ -126,16 +130,16 @@ function readerSettings(options: ScriptOptions): ReadonlyMap<string, string> {
 }
 
 async function sendLines(
-  send: (line: Buffer, lineNumber: number) => Promise<void>,
+  send: (lines: readonly Buffer[]) => Promise<void>,
+  isSync: boolean,
   stop: StopSignal,
 ): Promise<void> {
   const isTerminal = process.stdin.isTTY === true && process.stdout.isTTY === true
-  let lineNumber = 0
   try {
     if (isTerminal) process.stdout.write('>')
     for await (const lines of readLines(untilStopped(process.stdin, stop))) {
-      for (const line of lines) {
-        if ((await stop.race(send(line, ++lineNumber))) === 'stopped') return
+      for (const group of isSync || isTerminal ? lines.map(line => [line]) : [lines]) {
+        if ((await stop.race(send(group))) === 'stopped') return
         if (isTerminal) process.stdout.write('>')
       }
     }

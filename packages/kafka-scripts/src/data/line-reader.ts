@@ -35,7 +35,10 @@ export function lineReader(settings: ReadonlyMap<string, string>): LineReader {
     if (readSetting(one) !== undefined && readSetting(one) === readSetting(other))
       throw new Error(`${one} and ${other} may not be equal`)
   }
-  const separator = (name: keyof typeof defaults): Buffer => Buffer.from(readSetting(name) ?? '')
+  const separators = new Map(
+    Object.keys(defaults).map(name => [name, Buffer.from(readSetting(name) ?? '')]),
+  )
+  const separator = (name: keyof typeof defaults): Buffer => separators.get(name) as Buffer
   const ignoresErrors = lenientBooleanSetting(settings, 'ignore.error')
   const nullMarker = settings.get('null.marker')
   const orNull = (bytes: Buffer): Buffer | null =>

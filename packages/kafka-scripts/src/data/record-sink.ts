@@ -44,11 +44,14 @@ export class RecordSink {
     this.#onDelivery = onDelivery
   }
 
-  async send(record: OutgoingRecord): Promise<void> {
+  send(record: OutgoingRecord): Promise<void> {
+    return this.sendAll([record])
+  }
+
+  async sendAll(records: readonly OutgoingRecord[]): Promise<void> {
     this.#producer ??= await this.#open()
-    const partition =
-      this.#partitionCount === null ? undefined : this.#sent++ % this.#partitionCount
-    await this.#producer.send(record, partition)
+    const count = this.#partitionCount
+    await this.#producer.sendAll(records, () => (count === null ? undefined : this.#sent++ % count))
     this.#linger ??= setTimeout(() => {
       this.#linger = null
       void this.#producer?.flush()

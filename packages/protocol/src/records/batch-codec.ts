@@ -247,6 +247,8 @@ export function decodeBatch(
     header,
     options.maxDecompressedBytes ?? DECOMPRESSED_BYTES_MAX,
   )
+  // These getters cost about as much as creating a view.
+  const { buffer, byteOffset } = cursor.bytes
   const records: DecodedRecord[] = []
   // Do not preallocate, because the record count in the header is untrusted.
   for (let remaining = header.recordCount; remaining > 0; remaining--) {
@@ -257,8 +259,8 @@ export function decodeBatch(
         header.timestampType === 'logAppendTime'
           ? header.maxTimestampMs
           : header.baseTimestampMs + cursor.timestampDelta,
-      key: viewOrNull(cursor.bytes, cursor.keyPosition, cursor.keyLength),
-      value: viewOrNull(cursor.bytes, cursor.valuePosition, cursor.valueLength),
+      key: viewOrNull(buffer, byteOffset + cursor.keyPosition, cursor.keyLength),
+      value: viewOrNull(buffer, byteOffset + cursor.valuePosition, cursor.valueLength),
       headers: cursor.headerCount === 0 ? noHeaders : readHeaders(cursor),
     })
   }
@@ -309,10 +311,10 @@ function readHeaders(cursor: RecordCursor): RecordHeader[] {
   const { bytes } = cursor
   cursor.forEachHeader((keyAt, keyLength, valueAt, valueLength) => {
     const key = decodeJavaString(new Uint8Array(bytes.buffer, bytes.byteOffset + keyAt, keyLength))
-    headers.push({ key, value: viewOrNull(bytes, valueAt, valueLength) })
+    headers.push({ key, value: viewOrNull(bytes.buffer, bytes.byteOffset + valueAt, valueLength) })
   })
   return headers
 }
 
-const viewOrNull = (bytes: Uint8Array, position: number, length: number): Uint8Array | null =>
-  length < 0 ? null : new Uint8Array(bytes.buffer, bytes.byteOffset + position, length)
+const viewOrNull = (buffer: ArrayBufferLike, start: number, length: number): Uint8Array | null =>
+  length < 0 ? null : new Uint8Array(buffer, start, length)
