@@ -24,9 +24,11 @@ export interface Item {
   prepare(run: BulkRun): Promise<Measurements>
 }
 
-const usualSize = 500_000
+const usualSize = 100_000
+/** The size for the items that have a target. */
+const targetSize = 500_000
 /** The size for items that parse the fields of each record, or acknowledge each one. */
-const smallSize = 100_000
+const smallSize = 50_000
 const toolsPackage = 'org.apache.kafka.tools'
 
 const produce = (format: keyof typeof lineFormats, flags: string[], kcat?: string[]): Item => ({
@@ -246,11 +248,14 @@ const client = (action: 'produce' | 'consume'): Item => ({
 })
 
 export const items: ReadonlyMap<string, Item> = new Map([
-  ['produce', produce('values', [], [])],
+  ['produce', { ...produce('values', [], []), size: targetSize }],
   ['produce-keys', produce('pairs', ['-k', '='], ['-K', '='])],
   ['produce-json', produce('records', ['-f', 'json'])],
-  ['consume', consume([], topic => ['-C', '-t', topic])],
-  ['consume-json', consume(['--json'], topic => ['-C', '-t', topic, '-J'])],
+  ['consume', { ...consume([], topic => ['-C', '-t', topic]), size: targetSize }],
+  [
+    'consume-json',
+    { ...consume(['--json'], topic => ['-C', '-t', topic, '-J']), size: targetSize },
+  ],
   ['consume-group', consume(['-g', 'a'], topic => ['-o', 'beginning', '-G', 'b', topic])],
   ['console-producer', script('producer')],
   ['console-consumer', script('consumer')],
