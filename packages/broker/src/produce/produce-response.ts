@@ -11,6 +11,8 @@ import type { ProducedPartition, ProduceJob, ProduceResponse } from './produce-j
 /** Null for acks=0. */
 export type OptionalResponse = ProduceResponse | null
 
+const hasFailed = ({ errorCode }: AppendResult): boolean => errorCode !== errorCodes.NONE
+
 export class DelayedResponse implements Appended<OptionalResponse>, PendingProduce {
   readonly response: Promise<OptionalResponse>
   readonly startMs: number
@@ -38,11 +40,11 @@ export class DelayedResponse implements Appended<OptionalResponse>, PendingProdu
 
   /**
    * Replication is in the middle of a state change. Time slices and released memory can start other
-   * work, so a response that involves them is completed afterwards.
+   * work, and the hints for a failure need the new state, so those responses are completed later.
    */
   onResults(results: readonly AppendResult[]): void {
     const job = this.#job
-    if (job.isScheduled || job.reclaimMemory !== undefined)
+    if (job.isScheduled || job.reclaimMemory !== undefined || results.some(hasFailed))
       return this.#resolve(Promise.resolve().then(() => this.#respond(results)))
     try {
       this.#resolve(this.#respond(results))
