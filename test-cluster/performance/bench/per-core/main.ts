@@ -3,14 +3,16 @@ import { existsSync, mkdtempSync, realpathSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { parseArgs } from 'node:util'
+import { must } from '@trimaran/common'
 import { allocatePorts } from '@trimaran/test-support/ports'
 import { buildPackage, buildRelease, findRelease, root } from '../builds.ts'
 import { absent, format, formatRatio, formatSpread, medianOf } from '../figures.ts'
 import { installKafka } from '../kafka.ts'
 import { UsageError } from '../options.ts'
 import type { Side } from '../results.ts'
+import { measureBudget, writeProbedPackage } from './budget.ts'
 import { type Load, loads } from './loads.ts'
-import { defaultTiming, measureLoad, type Sample } from './measure.ts'
+import { defaultTiming, measureLoad, type Sample, type Timing } from './measure.ts'
 import { allSides, PinnedServers, portsPerSide } from './servers.ts'
 
 const usage = `Pins a broker to one core and a load of prebuilt requests to another. Requires Linux.
@@ -29,6 +31,8 @@ The results are not saved. The main benchmark publishes these loads as the workl
   --warm-up N          The seconds of load on a new process (${defaultTiming.warmUpSeconds}). Further loads get half.
   --rounds N           The number of rounds, in which the sides alternate (${defaultTiming.rounds}).
   --profile DIR        Save a CPU profile of each Trimaran node, from an additional round.
+  --budget             Also print the CPU time and the allocations of each layer, for the loads
+                       with one node. Trimaran then runs from its sources.
   --port PORT          The first of the ${allSides.length * portsPerSide} ports that the servers use.
 
 Loads:
@@ -56,7 +60,7 @@ function parseOverride(text: string): [key: string, value: string] {
 
 function parseOptions(args: string[]) {
   const [text, flag] = [{ type: 'string' }, { type: 'boolean', default: false }] as const
-  const flags = { 'per-core': flag, kafka: flag, sync: flag, help: flag }
+  const flags = { 'per-core': flag, kafka: flag, sync: flag, budget: flag, help: flag }
   const texts = { only: text, sides: text, release: text, profile: text, port: text }
   const numbers = { seconds: text, 'warm-up': text, rounds: text }
   const override = { type: 'string', multiple: true } as const
@@ -79,6 +83,7 @@ function parseOptions(args: string[]) {
       rounds: parsePositive('--rounds', values.rounds ?? defaultTiming.rounds),
       profileDirectory: values.profile,
       port: port === undefined ? undefined : parsePositive('--port', port),
+      hasBudget: values.budget,
       help: values.help,
     }
   } catch (error) {
@@ -110,6 +115,21 @@ function formatTable({ title, unit }: Load, results: ReadonlyMap<string, Sample[
   return `${lines.map(cells => `| ${cells.join(' | ')} |`).join('\n')}\n\n`
 }
 
+const printsBudget =
+  (
+    load: Load,
+    directory: string | null,
+    { cores }: PinnedServers,
+  ): NonNullable<Timing['afterRounds']> =>
+  async ({ side, servers, samples }, runRound) => {
+    if (directory === null || side !== 'current' || load.nodeCount > 1) return
+    const pid = must(servers.pids[0], 'the process ID of the node')
+    const processMicros = medianOf(samples.map(sample => sample.processMicros))
+    process.stdout.write(
+      await measureBudget(load, { pid, directory, cores, processMicros }, runRound),
+    )
+  }
+
 export async function runPerCore(args: string[]): Promise<number> {
   const options = parseOptions(args)
   if (options.help) {
@@ -125,13 +145,15 @@ export async function runPerCore(args: string[]): Promise<number> {
   let pinned: PinnedServers | undefined
   try {
     const packages = new Map<Side, string>()
-    if (sides.includes('current')) packages.set('current', await buildPackage(root))
+    const probed = options.hasBudget ? writeProbedPackage(join(directory, 'probed')) : null
+    if (sides.includes('current')) packages.set('current', probed ?? (await buildPackage(root)))
     if (sides.includes('release') && release !== undefined)
       packages.set('release', await buildOf(release))
     const kafka = sides.includes('kafka') ? await installKafka(directory, port) : null
     pinned = new PinnedServers({ directory, port, packages, kafka, isSynced, overrides })
     for (const load of options.loads) {
-      const measuring = measureLoad(load, pinned, sides, options)
+      const afterRounds = printsBudget(load, probed, pinned)
+      const measuring = measureLoad(load, pinned, sides, { ...options, afterRounds })
       const runs = await Promise.race([measuring, interrupted.promise])
       process.stdout.write(formatTable(load, new Map(runs.map(run => [run.side, run.samples]))))
     }

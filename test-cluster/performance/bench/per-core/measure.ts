@@ -29,6 +29,11 @@ export interface Timing {
   readonly warmUpSeconds: number
   readonly rounds: number
   readonly profileDirectory?: string | undefined
+  /** Called for each side after the rounds, while its clients are still connected. */
+  readonly afterRounds?: (
+    run: SideRun,
+    round: (seconds: number) => Promise<Sample>,
+  ) => Promise<void>
 }
 
 /** The speed of a shared machine drifts, which many short rounds spread evenly over the sides. */
@@ -180,7 +185,7 @@ export async function measureLoad(
   load: Load,
   pinned: PinnedServers,
   sides: readonly SideOrFloor[],
-  { seconds, warmUpSeconds, rounds, profileDirectory }: Timing,
+  { seconds, warmUpSeconds, rounds, profileDirectory, afterRounds }: Timing,
 ): Promise<readonly SideRun[]> {
   const runs: SideRun[] = []
   await pinTo(pinned.cores.load)
@@ -211,6 +216,7 @@ export async function measureLoad(
           profileDirectory,
           load,
         )
+    for (const run of runs) await afterRounds?.(run, duration => runRound(run, duration))
     return runs
   } finally {
     for (const { wire } of runs.flatMap(({ clients }) => clients)) wire.close()
