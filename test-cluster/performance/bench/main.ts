@@ -121,6 +121,10 @@ async function main(args: string[]): Promise<void> {
     process.exitCode = await (await import('./bulk/main.ts')).runBulk(args)
     return
   }
+  if (args.includes('--stalls')) {
+    process.exitCode = await (await import('./stalls/main.ts')).runStalls(args)
+    return
+  }
   if (args.includes('--mirror')) {
     process.exitCode = await runMirrorBenchmark(args)
     return

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { json } from 'node:stream/consumers'
 import { isolatedEnvironment } from '../../../support/run.ts'
 
-type Stalls = Record<'stall' | 'stallCpu' | 'gc', number>
+export type Stalls = Record<'stall' | 'stallCpu' | 'gc', number>
 
 export const probeEnvironment = (directory: string): NodeJS.ProcessEnv =>
   isolatedEnvironment({

@@ -71,6 +71,28 @@ const updateOneIn = 11
 /** The resource type of a topic, and the operation that sets a value. */
 const setOnTopic = { resourceType: 2, configOperation: 0 }
 
+/** Enables compaction for a topic with one partition, whose first key must occur again. */
+export async function compactUntilFirstRecordIsGone(
+  admin: KafkaConnection,
+  name: string,
+): Promise<void> {
+  const { resourceType, configOperation } = setOnTopic
+  const configs = [{ name: 'cleanup.policy', configOperation, value: 'compact' }]
+  const resources = [{ resourceType, resourceName: name, configs }]
+  const { responses } = await admin.request(apis.incrementalAlterConfigs, {
+    resources,
+    validateOnly: false,
+  })
+  requireNone('setting cleanup.policy', responses[0]?.errorCode)
+  const topics = [{ name, partitions: [{ partitionIndex: 0, timestamp: 1 }] }]
+  const isCompacted = async (): Promise<true | null> => {
+    const request = { replicaId: -1, isolationLevel: 0, topics, timeoutMs: jobTimeoutMs }
+    const response = await admin.request(apis.listOffsets, request, jobTimeoutMs)
+    return (response.topics[0]?.partitions[0]?.offset ?? 0) > 0 ? true : null
+  }
+  await poll('compaction removes the first record', isCompacted, pollIntervalMs, jobTimeoutMs)
+}
+
 /**
  * One record in eleven repeats an earlier key. The last one repeats the first, whose removal thus
  * ends the job.
@@ -98,23 +120,7 @@ const compaction = series(
     await send([0], earlierMs)
     // This record's much later timestamp rolls the segment.
     await send([0], Date.now())
-    return async () => {
-      const { resourceType, configOperation } = setOnTopic
-      const configs = [{ name: 'cleanup.policy', configOperation, value: 'compact' }]
-      const resources = [{ resourceType, resourceName: topic.name, configs }]
-      const { responses } = await admin.request(apis.incrementalAlterConfigs, {
-        resources,
-        validateOnly: false,
-      })
-      requireNone('setting cleanup.policy', responses[0]?.errorCode)
-      const topics = [{ name: topic.name, partitions: [{ partitionIndex: 0, timestamp: 1 }] }]
-      const isCompacted = async (): Promise<true | null> => {
-        const request = { replicaId: -1, isolationLevel: 0, topics, timeoutMs: jobTimeoutMs }
-        const response = await admin.request(apis.listOffsets, request, jobTimeoutMs)
-        return (response.topics[0]?.partitions[0]?.offset ?? 0) > 0 ? true : null
-      }
-      await poll('compaction removes the first record', isCompacted, pollIntervalMs, jobTimeoutMs)
-    }
+    return () => compactUntilFirstRecordIsGone(admin, topic.name)
   },
 )
 
