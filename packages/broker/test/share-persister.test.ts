@@ -130,3 +130,16 @@ test.each(['commit', 'time out', 'are stopped'])(
     expect(iterationMax).toBeLessThanOrEqual(256)
   },
 )
+
+test('the calls for many share partitions are spread over event loop iterations', () => {
+  const { clock, state, image, calls, write } = persisterWithCalls()
+  image.topicsByName.set(shareGroupStateTopic, { partitions: Array(50).fill(state) })
+  for (let partition = 0; partition < 5000; partition++) write(0, partition)
+  const sentCount = () => calls.flatMap(({ operations }) => operations).length
+  for (let before = 0; before < 5000; before = sentCount()) {
+    expect(clock.runIteration()).toBe(true)
+    expect(sentCount() - before).toBeLessThan(512)
+  }
+  // Spreading must not cost the coordinator more writes.
+  expect(calls).toHaveLength(50)
+})

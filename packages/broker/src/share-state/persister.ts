@@ -29,8 +29,11 @@ import { partitionOf } from '../metadata/topics.ts'
 const initialBackoffMs = 2
 const backoffMaxMs = 200
 
-/** A call is encoded and decoded in one step. This many operations take about a millisecond. */
-const operationsPerCallMax = 500
+/**
+ * An event loop iteration stops sending once it has sent this many operations, and no call has
+ * more. A coordinator on this broker starts each call at once, and needs about 10 µs per operation.
+ */
+const operationsPerIteration = 256
 
 /**
  * A caller continues in a microtask, which no time slice covers. For example, it loads a share
@@ -62,7 +65,7 @@ interface PendingOperation {
 
 /**
  * Routes operations to the share coordinator. Each share partition has one operation in flight.
- * Operations from the same event loop iteration for the same `__share_group_state` partition share
+ * Operations that are ready together for the same `__share_group_state` partition share
  * a call: they commit together anyway, and an under-replicated partition does not delay the others.
  */
 export class Persister implements ShareStateChannel {
@@ -72,6 +75,8 @@ export class Persister implements ShareStateChannel {
   /** The pending operations of each share partition. The first one is in flight. */
   readonly #queues = new Map<string, PendingOperation[]>()
   #ready: PendingOperation[] = []
+  /** The operations that wait for a call, by `__share_group_state` partition, oldest first. */
+  readonly #unsent = new Map<number, PendingOperation[]>()
   readonly #delivery: EndOfIterationTask
   /** The results that wait for an event loop iteration, oldest first. */
   readonly #undelivered: (() => void)[] = []
@@ -123,6 +128,7 @@ export class Persister implements ShareStateChannel {
     for (const queue of this.#queues.values())
       for (const { resolve } of queue) resolve(notAvailable)
     this.#queues.clear()
+    this.#unsent.clear()
   }
 
   #makeReady(pending: PendingOperation): void {
@@ -134,13 +140,22 @@ export class Persister implements ShareStateChannel {
     const ready = this.#ready.filter(isPending)
     this.#ready = []
     const topic = this.#options.image().topicsByName.get(shareGroupStateTopic)
-    if (topic === undefined) return this.#awaitTopic(ready)
-    const { partitions } = topic
-    const byPartition = Map.groupBy(ready, ({ name }) => partitionFor(name, partitions.length))
-    for (const [partition, all] of byPartition) {
-      const leader = partitions[partition]?.leader ?? noLeader
-      for (let start = 0; start < all.length; start += operationsPerCallMax)
-        void this.#call(leader, all.slice(start, start + operationsPerCallMax))
+    if (topic === undefined) this.#awaitTopic(ready)
+    else
+      for (const pending of ready) {
+        const partition = partitionFor(pending.name, topic.partitions.length)
+        this.#unsent.getOrInsertComputed(partition, () => []).push(pending)
+      }
+    let sentCount = 0
+    for (const [partition, waiting] of this.#unsent) {
+      if (sentCount >= operationsPerIteration) return this.#endOfIteration.request()
+      const oldest = waiting.splice(0, operationsPerIteration)
+      sentCount += oldest.length
+      // The rest goes to the end of the map, so that the partitions take turns.
+      this.#unsent.delete(partition)
+      if (waiting.length > 0) this.#unsent.set(partition, waiting)
+      const batch = oldest.filter(isPending)
+      if (batch.length > 0) void this.#call(topic?.partitions[partition]?.leader ?? noLeader, batch)
     }
   }
 

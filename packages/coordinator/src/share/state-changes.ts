@@ -92,10 +92,10 @@ export interface ShareStateCommand {
 }
 
 /**
- * A group may have any number of partitions, so commands are sent in chunks of about a
- * millisecond's work.
+ * A group may have any number of partitions, so commands are sent in chunks that take a few
+ * milliseconds to submit.
  */
-const commandsPerChunk = 2000
+const commandsPerChunk = 1000
 
 /**
  * Sends the commands to the share coordinators. Resolves with one result each, using the error
