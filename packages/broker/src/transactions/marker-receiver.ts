@@ -14,6 +14,11 @@ type Append = (write: MarkerWrite) => Promise<MarkerResult>
 
 /** An append takes about 30 µs, or several times as long if it is the first of its log. */
 const appendsPerStep = 4
+/**
+ * Completing the writes takes about as long as the appends, and happens between the slices. The
+ * scheduler would take that for a busy node, and give the job its longest slices.
+ */
+const sliceStepsMax = 32
 
 interface PendingMarker {
   readonly key: string
@@ -50,7 +55,11 @@ export class MarkerReceiver {
     this.#append = append
     this.#timers = new TimerQueue(clock)
     // The job is urgent because `read_committed` consumers wait for the markers.
-    this.#appends = new SerialJob(clock, { name: 'transaction markers', isUrgent: true })
+    this.#appends = new SerialJob(clock, {
+      name: 'transaction markers',
+      isUrgent: true,
+      sliceStepsMax,
+    })
   }
 
   serve(request: WriteMarkersRequest): Promise<WriteMarkersResponse> {
