@@ -134,7 +134,8 @@ test('before the metadata is loaded, PLAIN authenticates and SCRAM is disconnect
       sasl: new SaslSession(listener, client.connection),
     })
     await client.call(apis.saslHandshake, 1, { mechanism })
-    return client.call(apis.saslAuthenticate, 1, { authBytes: Buffer.from(message) })
+    const response = client.call(apis.saslAuthenticate, 1, { authBytes: Buffer.from(message) })
+    return (await Promise.all([response, cluster.clock.run(0)]))[0]
   }
   expect((await logIn('PLAIN', plainExchange(new Map([['a', 'b']])), '\0a\0b')).errorCode).toBe(0)
   await expect(

@@ -1,7 +1,8 @@
 import { createHmac, pbkdf2Sync } from 'node:crypto'
 import { globSync, readFileSync } from 'node:fs'
+import { setImmediate } from 'node:timers/promises'
 import * as fc from 'fast-check'
-import { afterAll, expect, test } from 'vitest'
+import { afterAll, expect, test, vi } from 'vitest'
 import { concatBytes } from '@trimaran/common'
 import { apis } from '@trimaran/protocol'
 import { CloseConnection } from '@trimaran/protocol/connection'
@@ -488,4 +489,17 @@ test('secrets are compared only through the hashing port, in constant time (CVE-
   expect(
     ['password === expected', 'own !== keys.storedKey'].every(line => comparison.test(line)),
   ).toBe(true)
+})
+
+test('clients that log in together are verified over several event loop iterations', async () => {
+  const mechanisms = { PLAIN: vi.fn(exchanges.PLAIN) }
+  const clients = Array.from({ length: 100 }, () => connect({ mechanisms }))
+  for (const { handshake } of clients) await handshake('PLAIN')
+  const request = { authBytes: Buffer.from('\0alice\0word') }
+  const responses = clients.map(({ client }) => client.call(apis.saslAuthenticate, 2, request))
+  clock.runIteration()
+  await setImmediate()
+  expect(mechanisms.PLAIN.mock.calls.length).toBeLessThanOrEqual(24)
+  await clock.run(10)
+  expect(await Promise.all(responses)).toMatchObject(Array(100).fill({ errorCode: 0 }))
 })

@@ -20,17 +20,37 @@ async function start() {
     startJob({ ...job, onSliceStart: () => counts.replied++ }, task)
   }
   const untilQueued = (count: number) => expect.poll(() => counts.queued).toBe(count)
-  return { ...(await tlsListening({}, { clock })), clock, counts, untilQueued }
+  /** Runs iterations until the promise resolves, because a handshake is queued twice. */
+  const runUntil = async <T>(promise: Promise<T>): Promise<T> => {
+    const timer = setInterval(() => clock.runIteration(), 1)
+    return promise.finally(() => clearInterval(timer))
+  }
+  return { ...(await tlsListening({}, { clock })), clock, counts, untilQueued, runUntil }
 }
 
 test('handshakes that arrive together continue in time slices', async () => {
-  const { clock, counts, untilQueued, whoIs } = await start()
+  const { clock, counts, untilQueued, runUntil, whoIs } = await start()
   const principals = Array.from({ length: 5 }, () => whoIs())
   await untilQueued(5)
   clock.runIteration()
   expect(counts.replied).toBe(1)
+  expect(await runUntil(Promise.all(principals))).toEqual(Array(5).fill('User:ANONYMOUS'))
+})
+
+test('a client may leave or send its last request while its connection waits to be set up', async () => {
+  const { clock, listener, untilQueued, runUntil, dialTls, request } = await start()
+  const [silent, sending] = [dialTls(), dialTls()]
+  await untilQueued(2)
+  const secured = [silent, sending].map(({ socket }) => once(socket, 'secureConnect'))
   while (clock.runIteration());
-  expect(await Promise.all(principals)).toEqual(Array(5).fill('User:ANONYMOUS'))
+  await Promise.all(secured)
+  const principal = request(sending)
+  await Promise.all([silent, sending].map(({ socket }) => once(socket.end(), 'finish')))
+  await untilQueued(3)
+  expect(sending.received).toHaveLength(0)
+  expect(await runUntil(principal)).toBe('User:ANONYMOUS')
+  await runUntil(silent.ended)
+  await expect.poll(() => listener.connectionCount).toBe(0)
 })
 
 test('a queued handshake may outlive its client and its listener', async () => {
@@ -46,7 +66,7 @@ test('a queued handshake may outlive its client and its listener', async () => {
 })
 
 test('a client that floods its queued handshake is rejected before its turn', async () => {
-  const { clock, port, lines, untilQueued, whoIs } = await start()
+  const { clock, port, lines, untilQueued, runUntil, whoIs } = await start()
   const hello = await new Promise(write => connectTls({ socket: new Duplex({ read() {}, write }) }))
   const principal = whoIs()
   await untilQueued(1)
@@ -59,5 +79,5 @@ test('a client that floods its queued handshake is rejected before its turn', as
   await once(socket, 'drain')
   clock.runIteration()
   expect(lines).toMatchObject([{ phrase: 'TLS handshake is too large' }])
-  expect(await principal).toBe('User:ANONYMOUS')
+  expect(await runUntil(principal)).toBe('User:ANONYMOUS')
 })

@@ -20,11 +20,21 @@ export class SerialJob {
     return this.#tasks.length === 0
   }
 
-  /** If the job is idle, a short task completes before this returns. */
+  /** If the job is idle and not `isQueued`, a short task completes before this returns. */
   run(task: Iterator<void>): void {
     if (this.#isStopped) return
     this.#tasks.push(task)
-    if (!this.#isStarted) schedulerOf(this.#clock).start(this.#job, this.#runTasks())
+    if (this.#isStarted) return
+    this.#isStarted = true
+    schedulerOf(this.#clock).start(this.#job, this.#runTasks())
+  }
+
+  /**
+   * Resolves after the earlier tasks. The caller continues in a microtask, which no time slice
+   * covers, so give the job `isQueued` and a `sliceStepsMax` to limit the callers per iteration.
+   */
+  nextTurn(): Promise<void> {
+    return new Promise(resolve => this.run({ next: () => ({ done: true, value: resolve() }) }))
   }
 
   /** Drops all tasks. A step may call this. */
@@ -34,7 +44,6 @@ export class SerialJob {
   }
 
   *#runTasks(): Steps {
-    this.#isStarted = true
     try {
       for (let task = this.#tasks[0]; task !== undefined; task = this.#tasks[0]) {
         if (task.next().done === true) this.#tasks.shift()

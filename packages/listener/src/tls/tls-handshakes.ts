@@ -5,6 +5,7 @@ import {
   type Clock,
   type Principal,
   schedulerOf,
+  SerialJob,
   type Steps,
 } from '@trimaran/common'
 import { canUsePrivateApi } from '@trimaran/common/private-apis'
@@ -25,6 +26,8 @@ const subjectCharsMax = 256
 /** OpenSSL accepts a certificate chain of up to 100 KiB, and the other messages are small. */
 const handshakeBytesMax = 256 * 1024
 const inputCheckIntervalMs = 20
+/** Setting up a connection and responding to its first request takes about 0.2 ms. */
+const completionJob = { name: 'TLS connection setup', isQueued: true, sliceStepsMax: 24 }
 
 export interface SecuredConnection {
   readonly socket: TLSSocket
@@ -63,10 +66,12 @@ export class TlsHandshakes {
   /** Unlike `#open`, it omits closed sockets, whose errors are reported after they close. */
   readonly #inProgress = new Set<Handshake>()
   readonly #byAddressPair = new Map<string, Socket>()
+  readonly #completions: SerialJob
   #nextInputCheckMs = 0
 
   constructor(options: TlsHandshakesOptions) {
     this.#options = options
+    this.#completions = new SerialJob(options.clock, completionJob)
     const { clientAuth } = options.material
     this.#server = createTlsServer({
       ...options.material.options,
@@ -194,7 +199,19 @@ export class TlsHandshakes {
       }
     }
     socket.allowHalfOpen = true
-    return handshake.succeed({ socket, principal })
+    void this.#complete(handshake, { socket, principal })
+  }
+
+  /** The socket is paused meanwhile, so it buffers no more than its high water mark. */
+  async #complete(handshake: Handshake, secured: SecuredConnection): Promise<void> {
+    const { socket } = secured
+    // Node has removed its own listener, and an error also closes the socket.
+    socket.on('error', () => {})
+    await this.#completions.nextTurn()
+    // A client that has sent FIN without a request will not cause another `end` event.
+    if (socket.readableEnded) socket.destroy()
+    // For a destroyed socket, the `close` event ends the handshake.
+    if (!socket.destroyed && !handshake.socket.destroyed) handshake.succeed(secured)
   }
 
   #onHandshakeError(error: Error & { code?: string; reason?: string }, socket: TLSSocket): void {

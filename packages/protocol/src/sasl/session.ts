@@ -5,7 +5,7 @@
  * principal. On failure it moves to `failed` after the configured delay, and the listener writes
  * the response and closes the connection.
  */
-import type { Principal, SecurityProtocol } from '@trimaran/common'
+import { type Clock, type Principal, type SecurityProtocol, SerialJob } from '@trimaran/common'
 import { CloseConnection } from '../close-connection.ts'
 import { apis, errorCodes, type ResponseOf } from '../index.ts'
 import {
@@ -54,6 +54,14 @@ const reauthenticationIntervalMinMs = 1_000
  */
 const apiVersionsMax = 4
 const noBytes = new Uint8Array()
+
+/** Hundreds of clients can log in together, and a message with its response takes about 0.2 ms. */
+const messageJob = { name: 'SASL authentication', isQueued: true, sliceStepsMax: 24 }
+/** The sessions of a node share its clock, and so one queue. */
+const messageQueues = new WeakMap<Clock, SerialJob>()
+
+const nextTurn = (clock: Clock): Promise<void> =>
+  messageQueues.getOrInsertComputed(clock, () => new SerialJob(clock, messageJob)).nextTurn()
 
 export const illegalSaslState = (): AuthenticateResponse => ({
   errorCode: errorCodes.ILLEGAL_SASL_STATE,
@@ -189,6 +197,7 @@ export class SaslSession {
   async authenticate(message: Uint8Array, services: SaslServices): Promise<AuthenticateResponse> {
     if (this.#state !== 'exchange') return illegalSaslState()
     this.#state = 'verifying'
+    await nextTurn(services.clock)
     const step =
       message.length > this.#listener.receiveBytesMax
         ? rejectedStep('the message is larger than sasl.server.max.receive.size')
