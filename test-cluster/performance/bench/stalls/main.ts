@@ -8,7 +8,7 @@ import { buildPackage, root } from '../builds.ts'
 import { probeEnvironment, type Stalls, watchStalls } from '../bystander/stalls.ts'
 import { untilHealthy, withConnection } from '../client.ts'
 import { TrimaranCluster } from '../cluster.ts'
-import { median } from '../figures.ts'
+import { medianOf } from '../figures.ts'
 import { UsageError } from '../options.ts'
 import { formatConditions } from '../report.ts'
 import { readConditions } from '../results.ts'
@@ -86,7 +86,7 @@ const tableHead =
   '| --- | ---: | ---: | ---: | ---: |'
 
 const medianStallMs = (samples: readonly Sample[]): number =>
-  median(samples.map(({ stallCpu }) => stallCpu))
+  medianOf(samples.map(({ stallCpu }) => stallCpu))
 
 function tableRow({ title }: Item, samples: readonly Sample[]): string {
   const cells = [
@@ -94,7 +94,7 @@ function tableRow({ title }: Item, samples: readonly Sample[]): string {
     medianStallMs(samples).toFixed(1),
     samples.map(({ stallCpu }) => stallCpu.toFixed(1)).join(', '),
     Math.max(...samples.map(({ gc }) => gc)).toFixed(1),
-    Math.round(median(samples.map(({ durationMs }) => durationMs))).toLocaleString('en-US'),
+    Math.round(medianOf(samples.map(({ durationMs }) => durationMs))).toLocaleString('en-US'),
   ]
   return `| ${cells.join(' | ')} |`
 }
@@ -108,6 +108,8 @@ export async function runStalls(args: string[]): Promise<number> {
     process.stdout.write(usage)
     return 0
   }
+  // The exit handlers stop the node, which is a detached process.
+  for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => process.exit(130))
   const conditions = formatConditions(readConditions())
   const main = resolve(options.package ?? (await buildPackage(root)), 'bin/trimaran')
   const port = await allocatePorts()
