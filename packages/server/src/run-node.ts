@@ -56,6 +56,7 @@ import {
 import { lowerV8WorkerPriority } from '@trimaran/runtime/v8-workers'
 import { joinLoggers, type Logger, openLogger } from '@trimaran/runtime/logger'
 import { useChunkArchive } from '@trimaran/runtime/chunk-archive'
+import { keepProgramCached } from '@trimaran/runtime/program-cache'
 import { systemRandom } from '@trimaran/runtime/random'
 import { loadLevel } from '@trimaran/storage/quorum-store/load-level'
 
@@ -349,6 +350,7 @@ async function open(
   // cache even if the node is killed.
   module.flushCompileCache?.()
   if (config.tunesV8 && canUsePrivateApi('v8-flags')) tuneV8(random, config.memory)
+  keepProgramCached(config.memory)
   logEvent('info', 'node started', {
     clusterId,
     endpoints: endpoints.map(({ listener, host: name, port }) => `${listener}://${name}:${port}`),
