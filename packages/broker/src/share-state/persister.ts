@@ -34,6 +34,8 @@ const backoffMaxMs = 200
  * more. A coordinator on this broker starts each call at once, and needs about 10 µs per operation.
  */
 const operationsPerIteration = 256
+/** A call can also cause a write, which takes about as long as this many operations. */
+const operationsPerWrite = 32
 
 /**
  * A caller continues in a microtask, which no time slice covers. For example, it loads a share
@@ -150,7 +152,7 @@ export class Persister implements ShareStateChannel {
     for (const [partition, waiting] of this.#unsent) {
       if (sentCount >= operationsPerIteration) return this.#endOfIteration.request()
       const oldest = waiting.splice(0, operationsPerIteration)
-      sentCount += oldest.length
+      sentCount += oldest.length + operationsPerWrite
       // The rest goes to the end of the map, so that the partitions take turns.
       this.#unsent.delete(partition)
       if (waiting.length > 0) this.#unsent.set(partition, waiting)

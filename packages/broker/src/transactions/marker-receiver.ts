@@ -19,6 +19,8 @@ const appendsPerStep = 4
  * scheduler would take that for a busy node, and give the job its longest slices.
  */
 const sliceStepsMax = 32
+/** The first slice shares its event loop iteration with the coordinator's decision. */
+const untimedSteps = 4
 
 interface PendingMarker {
   readonly key: string
@@ -59,6 +61,7 @@ export class MarkerReceiver {
       name: 'transaction markers',
       isUrgent: true,
       sliceStepsMax,
+      untimedSteps,
     })
   }
 
