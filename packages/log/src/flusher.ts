@@ -175,7 +175,8 @@ export class Flusher {
     const flush = { end: target, wasTruncated: false }
     this.#inFlightFlushes = [...this.#inFlightFlushes, flush]
     try {
-      if (this.#segments.pendingWrite !== null) await this.#segments.pendingWrite
+      // An fsync waits for the writes of its file, but the file must exist first.
+      if (this.#segments.first.file.isPending) await this.#segments.pendingWrite
       if (this.#isAbandoned) return
       await this.#awaitDirectorySync()
       const startedMs = this.#context.clock.monotonicMs()

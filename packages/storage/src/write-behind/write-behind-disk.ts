@@ -4,6 +4,7 @@ import type {
   ServingFile,
   AsyncDisk,
   AsyncFile,
+  Clock,
   OpenOptions,
   Semaphore,
   VolumeSize,
@@ -23,6 +24,7 @@ import { isBelow, parentOf, PathMap } from './path-map.ts'
 import { PendingEntryChanges } from './pending-entry-changes.ts'
 import type { PrefixCopier } from './prefix-copier.ts'
 import { computeReadRange, concat } from './read-range.ts'
+import { SyncRounds } from './sync-rounds.ts'
 
 /**
  * A disk that never blocks the event loop. A change is immediately visible to every caller, and is
@@ -46,6 +48,7 @@ export class WriteBehindDisk implements ServingDisk {
   /** Files that are open or have pending changes, by path. */
   readonly #files = new PathMap<WriteBehindFile>()
   readonly #descriptors: Descriptors
+  readonly #syncRounds: SyncRounds | undefined
   #isWriteBehind = false
 
   /** `failed` is called with the first failure. No further change is made after it. */
@@ -62,7 +65,10 @@ export class WriteBehindDisk implements ServingDisk {
     readonly openFileCountMax?: number | undefined
     /** The node has other disks, which need threads while this one hangs. */
     readonly sharesPool?: boolean
+    /** Without it, no fsync waits for a round. */
+    readonly clock?: Clock
   }) {
+    this.#syncRounds = options.clock && new SyncRounds(options.clock)
     this.#descriptors = new Descriptors(
       options.openFileCountMax ?? Infinity,
       file => this.#isLinked(file),
@@ -442,6 +448,8 @@ export class WriteBehindDisk implements ServingDisk {
   async sync(file: WriteBehindFile, onStart?: () => void): Promise<void> {
     const descriptors = this.#descriptors
     file.useCount++
+    const round = this.#isWriteBehind ? this.#syncRounds?.join(file.unsyncedBytes) : null
+    if (round) await round.start.promise
     const slot = descriptors.syncs.acquire()
     if (slot !== null) await slot
     descriptors.callStarted(file)
@@ -455,11 +463,13 @@ export class WriteBehindDisk implements ServingDisk {
         await this.#change('open', file, async path => void (await this.#openAsync(file, path)))
       if (this.#isDeleted(file)) return
       const opened = this.#openSync(file)
+      file.markSyncStarted()
       onStart?.()
       await this.#monitor.watch('sync', file.path, opened.sync())
     } finally {
       descriptors.callEnded(file)
       descriptors.syncs.release()
+      if (round) this.#syncRounds?.leave(round)
       this.release(file)
     }
   }

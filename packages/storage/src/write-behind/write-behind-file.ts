@@ -31,6 +31,7 @@ export class WriteBehindFile {
   lastWrite: (PendingWrite & { readonly done: Promise<void> }) | null = null
   #firstRange: UnwrittenRange | null = null
   #lastRange: UnwrittenRange | null = null
+  #syncedBytes = 0
 
   /**
    * `sizeBytes` is the size, or a function that reads it from disk. That blocks, so it is called
@@ -89,6 +90,15 @@ export class WriteBehindFile {
   /** The bytes before this position are in the file, and the rest are in memory. */
   get writtenBytes(): number {
     return this.#firstRange?.position ?? this.sizeBytes
+  }
+
+  /** An estimate of what the next fsync has to write. Durability must not depend on it. */
+  get unsyncedBytes(): number {
+    return typeof this.#sizeBytes === 'number' ? this.#sizeBytes - this.#syncedBytes : 0
+  }
+
+  markSyncStarted(): void {
+    this.#syncedBytes = this.underlying?.sizeBytes ?? 0
   }
 
   /** Reads bytes at and after `writtenBytes`. The caller owns them. */

@@ -85,6 +85,8 @@ export function createDiskStack(
         failed: ports.failed,
         watch: (watch = new SlowDiskDetector({ ...options, isOutOfSpace })),
         hungDisk,
+        // The clock of a halted node stops, but its pending fsyncs must still release their files.
+        clock: nodeOptions.clock,
         alreadyDeleted: missingFileReporter(options),
         copier: new PrefixCopier(disk, copy => retryAsync(space, copy)),
       })
