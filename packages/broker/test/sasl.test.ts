@@ -492,7 +492,7 @@ test('secrets are compared only through the hashing port, in constant time (CVE-
 })
 
 test('clients that log in together are verified over several event loop iterations', async () => {
-  const mechanisms = { PLAIN: vi.fn(exchanges.PLAIN) }
+  const mechanisms = { PLAIN: vi.fn<typeof exchanges.PLAIN>(exchanges.PLAIN) }
   const clients = Array.from({ length: 100 }, () => connect({ mechanisms }))
   for (const { handshake } of clients) await handshake('PLAIN')
   const request = { authBytes: Buffer.from('\0alice\0word') }

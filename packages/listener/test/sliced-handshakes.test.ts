@@ -37,7 +37,7 @@ test('handshakes that arrive together continue in time slices', async () => {
   expect(await runUntil(Promise.all(principals))).toEqual(Array(5).fill('User:ANONYMOUS'))
 })
 
-test('a client may leave or send its last request while its connection waits to be set up', async () => {
+test('a client may leave or send its last request before its connection is set up', async () => {
   const { clock, listener, untilQueued, runUntil, dialTls, request } = await start()
   const [silent, sending] = [dialTls(), dialTls()]
   await untilQueued(2)

@@ -22,7 +22,8 @@ const items = new Map(
 const roundCount = 3
 const stallCpuMsMax = 25
 
-const usage = `Measures the longest event loop stall of large jobs, in CPU time. Requires Linux and openssl.
+const usage = `Measures the longest event loop stall of large jobs, in CPU time.
+Requires Linux and openssl.
 
   npm run bench -- --stalls [options]
 
