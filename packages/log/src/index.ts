@@ -36,7 +36,7 @@ export {
   placementFileName,
 } from './directory/file-names.ts'
 export { ReadError, systemCodeOf } from './segment/read-error.ts'
-export type { VerificationRange, ZeroCopyPort } from './segment/region-finder.ts'
+export type { CachedFileAccess, VerificationRange, ZeroCopyPort } from './segment/region-finder.ts'
 export { regionBytesMin } from './segment/segment-region.ts'
 export type { ReadLimits } from './segment/segment.ts'
 export type { CompactionPass } from './compaction/compaction.ts'

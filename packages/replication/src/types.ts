@@ -348,6 +348,8 @@ export interface RegionFetchRequest extends FetchRequest {
   readonly allowsRegions: boolean
   /** If false, a region is verified for this fetch even if it was written or verified recently. */
   readonly usesVerificationWindow: boolean
+  /** True if the client is known to reject a batch whose checksum is wrong. */
+  readonly clientVerifiesChecksums: boolean
 }
 export interface FetchPartition extends PartitionName {
   readonly fetchOffset: Offset

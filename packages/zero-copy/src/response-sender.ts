@@ -1,12 +1,6 @@
 import type { Socket } from 'node:net'
-import {
-  type DescriptorRange,
-  freeBuffer,
-  isBytes,
-  type LogEvent,
-  type OpenRegion,
-  readRegions,
-} from '@trimaran/common'
+import { freeBuffer, isBytes, type LogEvent, type OpenRegion, readRegions } from '@trimaran/common'
+import type { CachedFiles, Transfer } from './cached-files.ts'
 import type { SystemCalls } from './system-calls.ts'
 
 /**
@@ -33,11 +27,13 @@ const disconnectErrors: ReadonlySet<string> = new Set(['EPIPE', 'ECONNRESET', 'E
 
 interface Options {
   readonly calls: SystemCalls
+  readonly cachedFiles: CachedFiles
   readonly logEvent: LogEvent
   readonly timeoutMs?: number
 }
 
 type Part = Uint8Array | OpenRegion
+type OnSent = (sizeBytes: number) => void
 
 /** Sends responses that contain file regions. */
 export class ResponseSender {
@@ -58,7 +54,7 @@ export class ResponseSender {
   async send(
     socket: Socket,
     parts: readonly Part[],
-    onSent: (sizeBytes: number) => void,
+    onSent: OnSent,
     memoryBytes = Infinity,
   ): Promise<Uint8Array[]> {
     const timeoutMs = this.#options.timeoutMs ?? defaultTimeoutMs
@@ -66,10 +62,14 @@ export class ResponseSender {
     try {
       while (response.regionBytes > 0 && response.isWritable && !response.shouldCopy) {
         const part = parts[response.index] as Part
-        if (isBytes(part)) await this.#sendBytes(response, part, onSent)
-        else await this.#sendRegion(response, part, onSent)
+        const pending = isBytes(part)
+          ? this.#sendBytes(response, part, onSent)
+          : (this.#options.cachedFiles.nextTurn() ?? this.#sendRegion(response, part, onSent))
+        if (pending !== null) await response.wait(pending)
       }
-      return response.isWritable ? await response.readRest() : []
+      if (!response.isWritable) return []
+      if (response.regionBytes > 0) return await response.readRest()
+      return parts.slice(response.index) as Uint8Array[]
     } finally {
       response.stop()
     }
@@ -77,41 +77,54 @@ export class ResponseSender {
 
   /**
    * Lets a partition's header share a packet with its records, which saves the consumer a wakeup.
-   * The first header is sent at once, so that the consumer allocates its buffer in the meantime.
+   * Like the methods below, it returns null if there is nothing to wait for.
    */
-  async #sendBytes(
-    response: PendingResponse,
-    bytes: Uint8Array,
-    onSent: (sizeBytes: number) => void,
-  ): Promise<void> {
-    const { socket, index } = response
-    const sentBytes =
-      socket.writableLength > 0 ? 0 : this.#options.calls.send(socket, bytes, index > 0)
+  #sendBytes(response: PendingResponse, bytes: Uint8Array, onSent: OnSent): Promise<void> | null {
+    const { socket } = response
+    const sentBytes = socket.writableLength > 0 ? 0 : this.#options.calls.send(socket, bytes)
     onSent(sentBytes)
     response.advance(bytes.length)
-    if (sentBytes < bytes.length) await response.write(bytes.subarray(sentBytes), bytes)
-    else freeBuffer(bytes)
+    if (sentBytes < bytes.length) return response.write(bytes.subarray(sentBytes), bytes)
+    freeBuffer(bytes)
+    return null
   }
 
-  async #sendRegion(
+  #sendRegion(response: PendingResponse, region: OpenRegion, onSent: OnSent): Promise<void> | null {
+    const { calls, cachedFiles } = this.#options
+    const { socket, position } = response
+    const offeredBytes = region.length - position
+    const finish = (transfer: Transfer): Promise<void> | null =>
+      this.#onTransfer(response, transfer, onSent) ? null : this.#copyNext(response, region)
+    if (response.hasFailed) return finish({ result: null, offeredBytes })
+    const range = region.rangeIfOpen?.(position)
+    const transfer = range ? cachedFiles.send(socket, range) : null
+    if (transfer !== null) return finish(transfer)
+    return region
+      .send(position, uncached => calls.sendfile(socket, uncached))
+      .then(result => finish({ result, offeredBytes }) ?? undefined)
+  }
+
+  /** Returns true if the socket has accepted all bytes. */
+  #onTransfer(
     response: PendingResponse,
-    region: OpenRegion,
-    onSent: (sizeBytes: number) => void,
-  ): Promise<void> {
-    const { calls } = this.#options
-    const offeredBytes = region.length - response.position
-    const transfer = (range: DescriptorRange) => calls.sendfile(response.socket, range)
-    const result = response.hasFailed ? null : await region.send(response.position, transfer)
+    { result, offeredBytes }: Transfer,
+    onSent: OnSent,
+  ): boolean {
     if (typeof result === 'number') {
       this.sendfileBytes += result
       response.advance(result)
       onSent(result)
-      if (result === offeredBytes) return
     } else {
       if (result !== null) this.#logError(result)
       response.hasFailed = true
       onSent(0)
     }
+    return result === offeredBytes
+  }
+
+  /** Writes the next bytes of the region through Node, which waits until the socket has room. */
+  async #copyNext(response: PendingResponse, region: OpenRegion): Promise<void> {
+    const { calls } = this.#options
     const { position, hasFailed } = response
     if (!response.isWritable || response.shouldCopy) return
     const lengthBytes = Math.min(hasFailed ? copyBytes : probeBytes, region.length - position)
@@ -141,7 +154,8 @@ class PendingResponse {
   /** True once `sendfile` has failed, after which the records are copied. */
   hasFailed = false
   readonly #freeMemoryBytes: number
-  readonly #timer: NodeJS.Timeout
+  readonly #timeoutMs: number
+  #timer: NodeJS.Timeout | undefined
   #timeoutCount = 0
   #hasProgressed = false
   #hasWriteFailed = false
@@ -155,7 +169,13 @@ class PendingResponse {
       if (isBytes(part)) this.#freeMemoryBytes -= part.length
       else this.regionBytes += part.length
     }
-    this.#timer = setInterval(() => this.#onTimeout(), timeoutMs).unref()
+    this.#timeoutMs = timeoutMs
+  }
+
+  /** Starts the timeout, which most responses do not need, because they are sent at once. */
+  wait(pending: Promise<void>): Promise<void> {
+    this.#timer ??= setInterval(() => this.#onTimeout(), this.#timeoutMs).unref()
+    return pending
   }
 
   get isWritable(): boolean {

@@ -1,4 +1,4 @@
-import { readFileSync, truncateSync, writeFileSync } from 'node:fs'
+import { truncateSync } from 'node:fs'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { ClusterError, Prng, withOpenRegions } from '@trimaran/common'
 import { batchesWithin, offsetAfter } from '@trimaran/log'
@@ -7,13 +7,7 @@ import { batch, headersIn, marker } from '@trimaran/test-support/log/fixtures'
 import { encodeBatch } from '../../protocol/src/index.ts'
 import { RangeVerifier } from '../src/index.ts'
 import { verifyRange } from '../src/verify-job.ts'
-import { KiB, MiB, openLog, readParts, windowMs } from './support.ts'
-
-function flipBit(path, position) {
-  const bytes = readFileSync(path)
-  bytes[position] ^= 1
-  writeFileSync(path, bytes)
-}
+import { flipBit, KiB, MiB, openLog, readParts, windowMs } from './support.ts'
 
 test.each([1, 2, 3, 4])('a region has the batches of a normal read (seed %i)', async seed => {
   const random = new Prng(seed)

@@ -3,11 +3,11 @@ import * as fs from 'node:fs'
 import { basename, dirname } from 'node:path'
 import { withOpenRegions } from '@trimaran/common'
 import { describe, expect, test, vi } from 'vitest'
-import { loadSystemCalls, ResponseSender } from '@trimaran/zero-copy'
+import { CachedFiles, loadSystemCalls, ResponseSender } from '@trimaran/zero-copy'
 import { KiB, MiB, openLog, readParts, socketPair } from './support.ts'
 
 /** Frames the regions and sends them as the listener does. The client reads only on request. */
-async function respond(regions, options = {}) {
+async function respondWith(regions, options = {}) {
   const parts = [...regions.flatMap(region => [Buffer.from('head'), region]), Buffer.from('end')]
   const expected = await readParts(parts)
   const pair = await socketPair()
@@ -15,7 +15,12 @@ async function respond(regions, options = {}) {
   const logEvent = (_level, _phrase, { error }) => state.logged.push(error)
   const { timeoutMs = 60_000, memoryBytes, ...overrides } = options
   const calls = { ...loadSystemCalls(), ...overrides }
-  const sender = new ResponseSender({ calls, logEvent, timeoutMs })
+  const sender = new ResponseSender({
+    calls,
+    cachedFiles: new CachedFiles(calls),
+    logEvent,
+    timeoutMs,
+  })
   const copied = { rest: null }
   const done = withOpenRegions(parts, opened =>
     sender.send(pair.socket, opened, () => (state.sentBytes = sender.sendfileBytes), memoryBytes),
@@ -47,7 +52,12 @@ const isOpen = ({ dev, ino }) =>
 
 const poolSize = Number(process.env['UV_THREADPOOL_SIZE'] ?? 4)
 
-describe.runIf(process.platform === 'linux')('sendfile', () => {
+describe.runIf(process.platform === 'linux').each([
+  ['on the event loop', {}],
+  ['in the thread pool', { isCached: () => false }],
+])('sendfile %s', (_place, placeOptions) => {
+  const respond = (regions, options) => respondWith(regions, { ...placeOptions, ...options })
+
   test('regions and bytes arrive in order when the socket fills up', async () => {
     const { region, fetch } = await largeRegion()
     const response = await respond([region, (await fetch(20)).region])
@@ -61,18 +71,16 @@ describe.runIf(process.platform === 'linux')('sendfile', () => {
     const { fill, fetch } = openLog()
     await fill(4)
     const { region } = await fetch(0)
-    const send = (socket, bytes, hasMore) =>
-      loadSystemCalls().send(socket, bytes.subarray(0, 1), hasMore)
+    const send = (socket, bytes) => loadSystemCalls().send(socket, bytes.subarray(0, 1))
     expect(await (await respond([region, region], { send })).isIntact()).toBe(true)
   })
 
-  test('only the first header is sent without waiting for its records', async () => {
+  test('only a range that is not cached takes a thread', async () => {
     const { fill, fetch } = openLog()
     await fill(4)
-    const { region } = await fetch(0)
-    const send = vi.fn<() => number>(loadSystemCalls().send)
-    expect(await (await respond([region, region], { send })).isIntact()).toBe(true)
-    expect(send.mock.calls.map(call => call[2])).toEqual([false, true])
+    const sendfile = vi.fn<() => unknown>(loadSystemCalls().sendfile)
+    expect(await (await respond([(await fetch(0)).region], { sendfile })).isIntact()).toBe(true)
+    expect(sendfile.mock.calls.length > 0).toBe('isCached' in placeOptions)
   })
 
   test('consumers that do not read hold no pool thread', async () => {
@@ -113,7 +121,9 @@ describe.runIf(process.platform === 'linux')('sendfile', () => {
   test('a failing sendfile is logged, and the records are copied', async () => {
     const { region } = await largeRegion()
     const sendfile = (socket, range) => loadSystemCalls().sendfile(socket, { ...range, fd: -1 })
-    const response = await respond([region, region], { sendfile })
+    const sendfileSync = (socket, range) =>
+      loadSystemCalls().sendfileSync(socket, { ...range, fd: -1 })
+    const response = await respond([region, region], { sendfile, sendfileSync })
     expect(await response.isIntact()).toBe(true)
     expect(response.state).toEqual({ sentBytes: 0, logged: ['EBADF'] })
   })
@@ -137,7 +147,7 @@ describe.runIf(process.platform === 'linux')('sendfile', () => {
 
   test.each([
     ['after the timeout', { timeoutMs: 1 }],
-    ['if sendfile fails', { sendfile: async () => 'EINVAL' }],
+    ['if sendfile fails', { sendfile: async () => 'EINVAL', sendfileSync: () => 'EINVAL' }],
   ])('a response stays within its memory %s', async (_, options) => {
     const { region } = await largeRegion()
     const response = await respond([region, region], { ...options, memoryBytes: MiB })

@@ -1,5 +1,5 @@
 import { once } from 'node:events'
-import { mkdtempSync, rmSync } from 'node:fs'
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { connect, createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -32,10 +32,16 @@ const readCached = process.platform === 'linux' ? loadSystemCalls().readCached :
 /** Bit rot does not change the modification time. */
 const modifiedAtMs = async () => 0
 
+export function flipBit(path, position) {
+  const bytes = readFileSync(path)
+  bytes[Math.floor(position)] ^= 1
+  writeFileSync(path, bytes, { flag: 'r+' })
+}
+
 /** Opens a log on real files, without a tail cache and with a virtual clock. */
 export function openLog(overrides = {}, port = {}, openFileCountMax = 512) {
   const root = mkdtempSync(join(tmpdir(), 'trimaran-zero-copy-'))
-  const [failures, verified] = [[], []]
+  const [failures, verified, errors] = [[], [], []]
   const nodeDisk = new NodeDisk(root)
   const space = { ...unlimitedCapacity }
   const pendingIo = new Set()
@@ -59,7 +65,7 @@ export function openLog(overrides = {}, port = {}, openFileCountMax = 512) {
     clock,
     directory: root,
     random: new Prng(1),
-    logEvent: () => {},
+    logEvent: (level, _phrase, fields) => level === 'error' && errors.push(fields.err?.message),
     configFor: () => config,
     diskCapacity: space,
     openFileCountMax,
@@ -89,6 +95,7 @@ export function openLog(overrides = {}, port = {}, openFileCountMax = 512) {
     space,
     clock,
     verified,
+    errors,
     pendingIo,
     path: join(log.directory, `${'0'.repeat(20)}.log`),
     /** Appends batches of one record. All have the same key and different values. */

@@ -46,7 +46,7 @@ import { recordSkipped, rotate, rotationStart } from '../fetch/fetch-rotation.ts
 import { selectLeaderAfterError, selectReadReplica } from '../fetch/read-replica.ts'
 import { topicConfig } from '../config/topic-configs.ts'
 import { countPartitions, LeaderHints, partitionOf } from '../metadata/topics.ts'
-import { usesVerificationWindow } from '../fetch/verifying-clients.ts'
+import { usesVerificationWindow, verifiesChecksums } from '../fetch/verifying-clients.ts'
 import type { AdminContext, HandlerContext } from '../dispatch/context.ts'
 import { handler } from '../dispatch/handler.ts'
 import { confirmMetadata } from '../metadata/stale-reads.ts'
@@ -184,6 +184,7 @@ async function readRecords(
     allowOutdated: replicaIdOf(request, context) === debuggingReplicaId,
     allowsRegions,
     usesVerificationWindow: allowsRegions && usesVerificationWindow(context),
+    clientVerifiesChecksums: allowsRegions && verifiesChecksums(context),
     partitions: rotate(plan.reads, start),
     job,
   }

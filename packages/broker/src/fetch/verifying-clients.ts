@@ -18,10 +18,12 @@ const verifyingClients = new Map<string, RegExp | 'anyVersion'>([
   [trimaranSoftwareName, /^(?!0\.[0-3]\.)/],
 ])
 
-/** Setting the verification window explicitly applies it to every client. */
-export function usesVerificationWindow({ config, connection }: HandlerContext): boolean {
-  if (config.properties.has('zero.copy.verify.interval.ms')) return true
+export function verifiesChecksums({ connection }: HandlerContext): boolean {
   const { name = '', version = '' } = connection.clientSoftware ?? {}
   const versions = verifyingClients.get(name)
   return versions === 'anyVersion' || versions?.test(version) === true
 }
+
+/** Setting the verification window explicitly applies it to every client. */
+export const usesVerificationWindow = (context: HandlerContext): boolean =>
+  context.config.properties.has('zero.copy.verify.interval.ms') || verifiesChecksums(context)

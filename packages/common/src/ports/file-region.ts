@@ -3,9 +3,9 @@ import { assert } from '../errors/assert.ts'
 import type { DescriptorRange } from './ports.ts'
 
 /**
- * A range of a segment file whose batches have passed their checksum verification. A response can
- * contain a region in place of its bytes, so that they can be sent with `sendfile`. A region holds
- * no resource until it is opened, so an unused one can simply be dropped.
+ * A range of a segment file whose batches have passed the checks that its consumer needs. A
+ * response can contain a region in place of its bytes, so that they can be sent with `sendfile`. A
+ * region holds no resource until it is opened, so an unused one can simply be dropped.
  */
 export interface FileRegion {
   readonly length: number

@@ -1,15 +1,15 @@
 import { assert, ClusterError, emptyBytes, type LeaderEpoch, type Offset } from '@trimaran/common'
 import {
   BATCH_OVERHEAD,
+  type BatchExtent,
   type BatchHeader,
   batchSizeBytes,
-  ChecksumChain,
   MAGIC,
   MAGIC_OFFSET,
   readBatchHeader,
   verifyBatchCrc,
 } from '@trimaran/protocol/records'
-import { type BoundedRange, HeaderValidator, type SegmentBounds } from './header-validator.ts'
+import { HeaderValidator, type SegmentBounds } from './header-validator.ts'
 import { type ReadableFile, readBytes, type ReadTask, readSync } from './reading.ts'
 
 /**
@@ -53,8 +53,6 @@ export interface ScanRange {
   readonly bounds?: SegmentBounds
   /** Verify the checksum of every batch before visiting it. */
   readonly verify: boolean
-  /** With `verify`, takes over the verification of checksums. */
-  readonly checksums?: ChecksumChain
   /** Start with a small read even if `verify` is set. */
   readonly mayEndEarly?: boolean
   /** The first read has at least this size, because the visitor will probably need as much. */
@@ -135,9 +133,7 @@ export function* scanBatches(
     if (!needsBytes && sizeBytes >= skippedBytesMin) buffer.nextReadBytes = firstChunkBytes
     const { chunk, chunkStart } = buffer
     const chunkPosition = position - chunkStart
-    if (range.checksums !== undefined && buffer.contains(position, sizeBytes))
-      range.checksums.add(chunk, chunkPosition, sizeBytes)
-    else if (range.verify && !verifyBatchCrc(chunk, chunkPosition, sizeBytes))
+    if (range.verify && !verifyBatchCrc(chunk, chunkPosition, sizeBytes))
       return { position, problem: 'checksum mismatch' }
     const problem = validator.validate(header, position, next)
     if (problem !== null) return { position, problem }
@@ -162,14 +158,29 @@ export function* scanBatches(
 export function readPlausibleHeader(
   bytes: Uint8Array,
   chunkPosition: number,
-  expected: { readonly nextOffset: Offset; readonly remainingBytes: number },
+  expected: ExpectedBatch,
 ): BatchHeader | string {
+  return readPlausible(bytes, chunkPosition, expected, readBatchHeader)
+}
+
+interface ExpectedBatch {
+  readonly nextOffset: Offset
+  readonly remainingBytes: number
+}
+
+/** Like `readPlausibleHeader`, with the fields that `parse` returns. */
+export function readPlausible<Header extends BatchExtent>(
+  bytes: Uint8Array,
+  chunkPosition: number,
+  expected: ExpectedBatch,
+  parse: (bytes: Uint8Array, position: number) => Header,
+): Header | string {
   if (bytes.length - chunkPosition < BATCH_OVERHEAD) return 'incomplete batch header'
   const sizeBytes = batchSizeBytes(bytes, chunkPosition)
   if (sizeBytes < BATCH_OVERHEAD) return 'invalid batch length'
   if (bytes[chunkPosition + MAGIC_OFFSET] !== MAGIC) return 'magic byte is not 2'
   if (sizeBytes > expected.remainingBytes) return 'incomplete batch'
-  const header = readBatchHeader(bytes, chunkPosition)
+  const header = parse(bytes, chunkPosition)
   if (header.baseOffset < expected.nextOffset) return 'offset out of order'
   if (header.lastOffsetDelta < 0) return 'negative offset delta'
   if (!Number.isSafeInteger(header.lastOffset)) return 'invalid offset'
@@ -220,25 +231,6 @@ export function positionOfBatchAfter(
   range: Parameters<typeof findBatchAfter>[1],
 ): number | null {
   return readSync(findBatchAfter(blockingFile(file), range))
-}
-
-/**
- * Returns whether the range can be sent to a consumer unchanged: it consists of complete, valid
- * batches, none of which is empty. It blocks, and overwrites the buffers that `file` returns.
- */
-export function canSendUnchanged(file: Pick<ReadableFile, 'read'>, bounded: BoundedRange): boolean {
-  const checksums = new ChecksumChain()
-  const { from, to, bounds } = bounded
-  const range = { from, to, bounds, minOffset: bounds.baseOffset, verify: true, checksums }
-  const read = (position: number, lengthBytes: number): Uint8Array => {
-    // The read may reuse the previous buffer.
-    checksums.verify()
-    return file.read(position, lengthBytes)
-  }
-  let hasRecords = true
-  const visit = ({ header }: ScannedBatch): boolean => (hasRecords = header.recordCount > 0)
-  const { problem } = readSync(scanBatches(blockingFile({ read }), range, visit))
-  return problem === null && hasRecords && checksums.verify()
 }
 
 const blockingFile = (file: Pick<ReadableFile, 'read'>): ReadableFile => ({

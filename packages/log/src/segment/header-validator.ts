@@ -4,7 +4,7 @@
  * because compaction and salvage leave gaps, whatever the topic's current cleanup policy is.
  */
 import { type LeaderEpoch, noEpoch, type Offset } from '@trimaran/common'
-import { type BatchHeader, int32At } from '@trimaran/protocol/records'
+import { type BatchExtent, int32At } from '@trimaran/protocol/records'
 import { epochAt, type EpochStart } from '../leader-epochs.ts'
 import { relativeOffsetMax } from './offset-index.ts'
 import type { StoredJournal } from './header-journal.ts'
@@ -49,7 +49,7 @@ export class HeaderValidator {
    * True if `validate` needs the following header: the offset or the epoch jumps at this batch, and
    * neither the index nor the epoch cache can confirm that.
    */
-  needsNext(header: BatchHeader, position: number): boolean {
+  needsNext(header: BatchExtent, position: number): boolean {
     if (position + header.sizeBytes >= this.#bounds.sizeBytes) return false
     const jumps =
       header.baseOffset !== this.#nextOffset || header.partitionLeaderEpoch !== this.#latestEpoch
@@ -61,7 +61,7 @@ export class HeaderValidator {
    * Returns what is wrong with the header, or else null and advances past it. `next` is null if it
    * is not needed or is itself unreadable.
    */
-  validate(header: BatchHeader, position: number, next: BatchHeader | null): string | null {
+  validate(header: BatchExtent, position: number, next: BatchExtent | null): string | null {
     const recorded = this.#journal?.check(header, position, next !== null)
     // If a confirmed batch conflicts with the next one, that one is at fault.
     const neighbor = recorded === 'confirmed' ? null : next
@@ -74,7 +74,7 @@ export class HeaderValidator {
     return null
   }
 
-  #offsetProblem(header: BatchHeader, position: number, next: BatchHeader | null): string | null {
+  #offsetProblem(header: BatchExtent, position: number, next: BatchExtent | null): string | null {
     const { baseOffset, lastOffset, lastOffsetDelta } = header
     if (baseOffset < this.#nextOffset) return 'offset out of order'
     if (lastOffset >= this.#bounds.endOffset) return 'offset beyond the end of the segment'
@@ -92,7 +92,7 @@ export class HeaderValidator {
    * is corruption if clearing one bit closes the gap and makes the log end where it was recorded,
    * or if it closes a gap so large that the append would have rolled the segment.
    */
-  #missesRecordedEnd(header: BatchHeader, position: number): boolean {
+  #missesRecordedEnd(header: BatchExtent, position: number): boolean {
     const { recordedEndOffset, sizeBytes } = this.#bounds
     const endOffset = this.#nextOffset + header.lastOffsetDelta + 1
     // An end offset of 1 is recorded before the first write, whatever its offsets are.
@@ -106,7 +106,7 @@ export class HeaderValidator {
     return isSingleBit(BigInt(header.baseOffset) ^ BigInt(this.#nextOffset))
   }
 
-  #epochProblem(header: BatchHeader, next: BatchHeader | null): string | null {
+  #epochProblem(header: BatchExtent, next: BatchExtent | null): string | null {
     const epoch = header.partitionLeaderEpoch
     // Kafka leaves the epoch unset in batches that it converted from an older format.
     if (epoch === noEpoch) return null
@@ -120,16 +120,16 @@ export class HeaderValidator {
     return isAboveNext ? 'leader epoch above that of the next batch' : null
   }
 
-  #hasUnconfirmedGap({ baseOffset }: BatchHeader, position: number): boolean {
+  #hasUnconfirmedGap({ baseOffset }: BatchExtent, position: number): boolean {
     return baseOffset > this.#nextOffset && this.#indexedLastOffset(position) === null
   }
 
-  #hasUnconfirmedEpoch(header: BatchHeader): boolean {
+  #hasUnconfirmedEpoch(header: BatchExtent): boolean {
     return header.partitionLeaderEpoch > this.#latestEpoch && this.#cachedEpoch(header) === noEpoch
   }
 
   /** The cache begins at the log start offset, which may be inside the batch. */
-  #cachedEpoch({ lastOffset }: BatchHeader): LeaderEpoch {
+  #cachedEpoch({ lastOffset }: BatchExtent): LeaderEpoch {
     const { epochs } = this.#bounds
     return epochs === undefined ? noEpoch : epochAt(epochs, lastOffset)
   }
@@ -159,26 +159,29 @@ function firstEntryFrom(index: Uint8Array, position: number): number {
   return low * indexEntryBytes
 }
 
-/** A byte range of a segment, with only the part of the bounds that applies to it. */
+/** A byte range of a segment, with the bounds that validate it. */
 export interface BoundedRange {
   readonly from: number
   readonly to: number
   readonly bounds: SegmentBounds
 }
 
-/**
- * Prepares a range for validation on another thread. It is extended back to an indexed batch,
- * because nothing else confirms the offset of a scan's first batch.
- */
+/** Extends a range back to an indexed batch, because nothing else confirms its first offset. */
 export function boundedRange(bounds: SegmentBounds, from: number, to: number): BoundedRange {
+  const { offsetIndex: index } = bounds
+  if (index === undefined) return { from, to, bounds }
+  const first = firstEntryFrom(index, from + 1) - indexEntryBytes
+  return { from: first < 0 ? 0 : int32At(index, first + 4), to, bounds }
+}
+
+/** Keeps only the part of the bounds that applies to the range, to send it to another thread. */
+export function withOwnBounds({ from, to, bounds }: BoundedRange): BoundedRange {
   const { offsetIndex: index, epochs: all, baseOffset, endOffset } = bounds
   const epochs = all?.filter(
     ({ startOffset }, at) =>
       startOffset < endOffset && (all[at + 1]?.startOffset ?? Infinity) > baseOffset,
   )
-  if (index === undefined) return { from, to, bounds: { ...bounds, epochs } }
-  const first = firstEntryFrom(index, from + 1) - indexEntryBytes
-  const offsetIndex = new Uint8Array(index.subarray(Math.max(0, first), firstEntryFrom(index, to)))
-  const start = first < 0 ? 0 : int32At(index, first + 4)
-  return { from: start, to, bounds: { ...bounds, epochs, offsetIndex } }
+  const offsetIndex =
+    index && new Uint8Array(index.subarray(firstEntryFrom(index, from), firstEntryFrom(index, to)))
+  return { from, to, bounds: { ...bounds, epochs, offsetIndex } }
 }

@@ -1,5 +1,5 @@
 import type { LeaderEpoch, Offset } from '@trimaran/common'
-import { type BatchHeader, int32At, batchBaseOffset } from '@trimaran/protocol/records'
+import { type BatchExtent, int32At, batchBaseOffset } from '@trimaran/protocol/records'
 import type { StoredJournal } from './header-journal.ts'
 
 export const journalMismatch = 'offset or leader epoch differs from the header journal'
@@ -16,7 +16,7 @@ export class JournalCheck {
   }
 
   check(
-    header: BatchHeader,
+    header: BatchExtent,
     position: number,
     hasSuccessor: boolean,
   ): 'confirmed' | 'corrupt' | 'unknown' {

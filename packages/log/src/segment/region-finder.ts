@@ -3,6 +3,7 @@ import type { BatchHeader } from '@trimaran/protocol'
 import { scanBatches } from './batch-scan.ts'
 import type { BoundedRange } from './header-validator.ts'
 import { floorPosition, lastEntryWithin } from './offset-index.ts'
+import { headerCheckBatchBytesMin } from './range-check.ts'
 import { yieldDiskCall, type ReadTask } from './reading.ts'
 import { regionBytesMin, SegmentRegion } from './segment-region.ts'
 import { SegmentVerifier } from './segment-verifier.ts'
@@ -15,12 +16,26 @@ export interface VerificationRange extends DescriptorRange {
   readonly batches: BoundedRange
 }
 
+/**
+ * Runs the checks of a zero-copy fetch on the event loop, if the bytes are in the page cache. Each
+ * check returns null if it cannot, and the log then uses a thread.
+ */
+export interface CachedFileAccess {
+  /** Returns null, or a promise if this event loop iteration has no time left for a check. */
+  nextTurn(): Promise<void> | null
+  modifiedAtMs(range: DescriptorRange): number | null
+  /** Like `ZeroCopyPort.verify`, without the checksums. */
+  verifyHeaders(range: VerificationRange): boolean | null
+}
+
 /** What the log needs in order to serve fetches as file regions, which are sent with `sendfile`. */
 export interface ZeroCopyPort {
   /** How long written or verified bytes may be sent without verifying them again. */
   readonly verifyIntervalMs: number
   /** Returns whether regions can be sent, or a promise of that while the binding loads. */
   isAvailable(): boolean | Promise<boolean>
+  /** Absent until the binding has loaded. */
+  readonly cachedFiles?: CachedFileAccess | undefined
   /** Reads a small range if it is in the page cache. The result is valid until the next call. */
   readCached(range: DescriptorRange): Uint8Array | null
   /**
@@ -43,6 +58,11 @@ export interface RegionOptions {
    * region is verified, because its reader may not do so.
    */
   readonly usesVerificationWindow?: boolean
+  /**
+   * Allows checking only the headers outside the window. The client must verify checksums, and no
+   * other replica may exist that could hide corruption from it (decision 17).
+   */
+  readonly leavesChecksumsToClient?: boolean
 }
 
 /** Each sequential reader of a segment needs one cursor to avoid a header read per fetch. */
@@ -102,12 +122,15 @@ export class RegionFinder {
   /** Returns null if the batches are small, empty or cannot be verified. The caller reads them. */
   *find(offset: Offset, limits: ReadLimits & RegionOptions): ReadTask<SegmentRegion | null> {
     const { isReadahead = false, usesVerificationWindow = false } = limits
+    const { leavesChecksumsToClient = false } = limits
     if (isReadahead && this.#port.verifyIntervalMs < readaheadWindowMinMs) return null
     const segment = this.#segment
     if (limits.maxBytes < regionBytesMin || segment.sizeBytes < regionBytesMin) return null
     const { offsets } = yield* this.#segments.readIndexes(segment)
     const cursor = this.#cursors.find(({ header }) => header.baseOffset === offset)
     const from = cursor?.position ?? floorPosition(offsets, segment.baseOffset, offset)
+    if (leavesChecksumsToClient && cursor !== undefined && !isReadahead)
+      this.#verifier.confirm(from)
     if (segment.sizeBytes - from < regionBytesMin || !(yield* this.#isAvailable())) return null
     const first = cursor ?? (yield* this.#seek(from, ({ header }) => header.lastOffset >= offset))
     // Only the normal path can omit empty batches. Verification finds those later in the range.
@@ -116,6 +139,9 @@ export class RegionFinder {
     const { position, header } = first
     const maxBytes = Math.max(limits.maxBytes, limits.minOneBatch ? header.sizeBytes : 0)
     if (header.sizeBytes > maxBytes) return null
+    const prefersHeaders = leavesChecksumsToClient && header.sizeBytes >= headerCheckBatchBytesMin
+    // The fetch will check cached headers in less time than a readahead takes.
+    if (isReadahead && prefersHeaders && this.#readCached(position, 1) !== null) return null
     yield* this.#verifier.awaitReadahead({ from, to: position + maxBytes })
     const end = yield* this.#findEnd(first, position + maxBytes, limits.endOffset)
     if (end?.next !== undefined && !isReadahead) {
@@ -129,11 +155,13 @@ export class RegionFinder {
       this.#verifier.onFetch({ from: position, to: end.position }, isReadahead)
       const isSequential = cursor !== undefined || offset === this.#readaheadOffset
       this.#readaheadOffset = isReadahead ? offset : -1
-      yield* this.#verifier.detectModification(isSequential)
+      yield* this.#verifier.detectModification(position, isSequential)
     }
-    if (!(yield* this.#verifier.verify(fetched, usesVerificationWindow))) return null
+    const checked = yield* this.#verifier.verify(fetched, limits, prefersHeaders ? position : null)
+    if (checked === 'rejected') return null
     if (end.nextOffset > this.#sentEndOffset && !(yield* this.#markSent(limits))) return null
-    if (usesVerificationWindow && cursor !== undefined && !isReadahead)
+    if (checked === 'headersOnly') this.#verifier.awaitConfirmation(position, end.position)
+    else if (usesVerificationWindow && cursor !== undefined && !isReadahead)
       this.#verifier.readAhead(fetched, this.#clock.monotonicMs() - cursor.createdMs, offsets)
     const range = { position, length: end.position - position, nextOffset: end.nextOffset }
     return new SegmentRegion(segment, this.#segments, range)
@@ -198,15 +226,17 @@ export class RegionFinder {
     return { position: last.position, nextOffset: last.header.baseOffset, next: last }
   }
 
+  /** A thread pool call would cost the event loop more than reading a cached header. */
+  readonly #readCached = (position: number, lengthBytes: number): Uint8Array | null => {
+    const fd = this.#segment.file.descriptorIfOpen(position + lengthBytes)
+    return fd === null ? null : this.#port.readCached({ fd, position, lengthBytes })
+  };
+
   /** Returns the first matching batch, or null at the end of the file or at an invalid header. */
   *#seek(from: number, matches: (batch: Cursor) => boolean): ReadTask<Cursor | null> {
     const { file, sizeBytes, baseOffset } = this.#segment
     let found: Cursor | null = null
-    // A thread pool call would cost the event loop more than reading a cached header.
-    const readCached = (position: number, lengthBytes: number): Uint8Array | null => {
-      const fd = file.descriptorIfOpen(position + lengthBytes)
-      return fd === null ? null : this.#port.readCached({ fd, position, lengthBytes })
-    }
+    const readCached = this.#readCached
     const bounds = this.#segments.boundsOf(this.#segment)
     const range = { from, to: sizeBytes, minOffset: baseOffset, bounds, verify: false, readCached }
     yield* scanBatches(file, range, batch => {

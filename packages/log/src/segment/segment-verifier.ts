@@ -1,11 +1,12 @@
-import { ClusterError } from '@trimaran/common'
-import { boundedRange } from './header-validator.ts'
+import { ClusterError, type DescriptorRange } from '@trimaran/common'
+import { boundedRange, type SegmentBounds, withOwnBounds } from './header-validator.ts'
 import type { IndexEntries } from './index-entries.ts'
 import { lastEntryWithin } from './offset-index.ts'
 import { yieldDiskCall, type ReadTask } from './reading.ts'
-import type { ZeroCopyPort } from './region-finder.ts'
+import type { RegionOptions, VerificationRange, ZeroCopyPort } from './region-finder.ts'
 import type { Segment } from './segment.ts'
 import type { Segments } from './segments.ts'
+import { UnconfirmedRegions } from './unconfirmed-regions.ts'
 import { VerifiedRanges } from './verified-ranges.ts'
 
 /** One readahead covers this many fetches of the same size, up to the maximum. */
@@ -20,7 +21,7 @@ const recentFetchesMax = 16
  * verification of a segment per interval.
  */
 const repeatIntervalMs = 2000
-/** A check is a thread pool call, which is too costly for every fetch of a sequential reader. */
+/** A check can be a thread pool call, which costs too much for every sequential fetch. */
 const modificationCheckIntervalMs = 100
 
 interface ByteRange {
@@ -46,6 +47,9 @@ export class SegmentVerifier {
   #modifiedAtMs: number | null = null
   #modificationCheckedMs = -Infinity
   #modificationCount = 0
+  /** True once another process is known to have written to the file. */
+  #isSuspect = false
+  #unconfirmed: UnconfirmedRegions | null = null
 
   constructor(segment: Segment, segments: Segments, port: ZeroCopyPort) {
     this.#segment = segment
@@ -56,31 +60,45 @@ export class SegmentVerifier {
   }
 
   /** Ends the window if another process has modified the file since the last append. */
-  *detectModification(isSequential: boolean): ReadTask<void> {
-    if (this.#segment.file.writeEndedAtWallMs === Infinity || this.#port.verifyIntervalMs === 0)
-      return
+  *detectModification(position: number, isSequential: boolean): ReadTask<void> {
+    const { file } = this.#segment
+    if (file.writeEndedAtWallMs === Infinity || this.#port.verifyIntervalMs === 0) return
     const nowMs = this.#context.clock.monotonicMs()
     if (isSequential && nowMs - this.#modificationCheckedMs < modificationCheckIntervalMs) return
-    const { file } = this.#segment
-    const modifiedAtMs = yield* yieldDiskCall({
-      file,
-      content: 'records',
-      runSync: () => null,
-      runAsync: () =>
-        file.withDescriptor(
-          0,
-          0,
-          range => this.#port.modifiedAtMs?.(range) ?? Promise.resolve(null),
-        ),
-    })
+    const fd = file.descriptorIfOpen(position + 1)
+    const cached =
+      fd === null ? null : this.#port.cachedFiles?.modifiedAtMs({ fd, position, lengthBytes: 1 })
+    const modifiedAtMs = cached ?? (yield* this.#readModificationTime())
     const isUnchanged =
       modifiedAtMs !== null &&
       (modifiedAtMs === this.#modifiedAtMs || Math.floor(modifiedAtMs) <= file.writeEndedAtWallMs)
+    // The first check of a file from before a restart has nothing to compare with.
+    const isComparable = this.#modifiedAtMs !== null || file.writeEndedAtWallMs > -Infinity
     this.#modifiedAtMs = modifiedAtMs
     if (modifiedAtMs !== null) this.#modificationCheckedMs = nowMs
     if (isUnchanged) return
     this.#modificationCount++
+    this.#isSuspect ||= isComparable
     this.#verified.remove(0, Infinity)
+  }
+
+  #readModificationTime(): ReadTask<number | null> {
+    const { file } = this.#segment
+    const read = (range: DescriptorRange) =>
+      this.#port.modifiedAtMs?.(range) ?? Promise.resolve(null)
+    const runAsync = () => file.withDescriptor(0, 0, read)
+    return yieldDiskCall({ file, content: 'records', runSync: () => null, runAsync })
+  }
+
+  /** Verifies a region later, unless its consumer continues after it. */
+  awaitConfirmation(from: number, to: number): void {
+    this.#unconfirmed ??= new UnconfirmedRegions(this.#segment, this.#segments)
+    this.#unconfirmed.add(from, to)
+  }
+
+  /** Records that a client has accepted the checksums of the region that ends at `position`. */
+  confirm(position: number): void {
+    this.#unconfirmed?.confirm(position)
   }
 
   markVerified(from: number, to: number): void {
@@ -105,30 +123,52 @@ export class SegmentVerifier {
   }
 
   /**
-   * Returns false if the range is corrupt, has an empty batch or cannot be verified. With
-   * `usesWindow`, it skips the leading bytes that were written or verified recently.
+   * Rejects a range that is corrupt, has an empty batch or cannot be verified. With the window, it
+   * skips the leading bytes that were written or verified recently. If the checksums may be left to
+   * the client, `regionStart` is the position of the first batch that it gets.
    */
-  *verify(range: ByteRange, usesWindow: boolean): ReadTask<boolean> {
-    if (usesWindow && this.#firstUnverified(range.from) >= range.to) return true
+  *verify(
+    range: ByteRange,
+    options: RegionOptions,
+    regionStart: number | null,
+  ): ReadTask<'verified' | 'headersOnly' | 'rejected'> {
+    const usesWindow = options.usesVerificationWindow === true
+    if (usesWindow && this.#firstUnverified(range.from) >= range.to) return 'verified'
     const { file } = this.#segment
-    const verifyAsync = () => this.#verifyAsync(range, usesWindow)
-    return yield* yieldDiskCall({
-      file,
-      content: 'records',
-      runSync: () => false,
-      runAsync: verifyAsync,
-    })
+    const files = this.#port.cachedFiles
+    // The index is loaded now, but may be evicted during a wait.
+    const bounds = this.#segments.boundsOf(this.#segment)
+    if (files !== undefined && regionStart !== null && options.isReadahead !== true) {
+      for (let turn; (turn = files.nextTurn()) !== null;) yield* this.#await(turn)
+      const cached = this.#mayLeaveChecksums(regionStart) ? this.#rangeIfOpen(range, bounds) : null
+      const hasValidHeaders = cached && files.verifyHeaders(cached)
+      if (hasValidHeaders !== null) return hasValidHeaders ? 'headersOnly' : 'rejected'
+    }
+    const runAsync = () => this.#verifyAsync(range, usesWindow, bounds)
+    const call = { file, content: 'records', runSync: () => false, runAsync } as const
+    return (yield* yieldDiskCall(call)) ? 'verified' : 'rejected'
+  }
+
+  /** A window of 0 means that some client has turned its own verification off. */
+  #mayLeaveChecksums(position: number): boolean {
+    if (this.#port.verifyIntervalMs === 0 || this.#isSuspect) return false
+    return this.#unconfirmed?.canAdd(position) ?? true
+  }
+
+  #rangeIfOpen({ from, to }: ByteRange, bounds: SegmentBounds): VerificationRange | null {
+    const fd = this.#segment.file.descriptorIfOpen(to)
+    if (fd === null) return null
+    return { fd, position: from, lengthBytes: to - from, batches: boundedRange(bounds, from, to) }
+  }
+
+  #await(done: Promise<void>): ReadTask<void> {
+    return yieldDiskCall({ file: this.#segment.file, runSync: () => {}, runAsync: () => done })
   }
 
   /** Waits for a readahead that overlaps the range, so that nothing is read twice. */
   *awaitReadahead(range: ByteRange): ReadTask<void> {
     const readahead = this.#readahead
-    if (readahead === null || !overlaps(readahead, range)) return
-    yield* yieldDiskCall({
-      file: this.#segment.file,
-      runSync: () => {},
-      runAsync: () => readahead.done,
-    })
+    if (readahead !== null && overlaps(readahead, range)) yield* this.#await(readahead.done)
   }
 
   /**
@@ -155,7 +195,8 @@ export class SegmentVerifier {
   async #runReadahead(range: ByteRange): Promise<void> {
     this.#context.readaheadCount++
     try {
-      if (!(await this.#verifyAsync(range, true))) this.#failed = range
+      const bounds = this.#segments.boundsOf(this.#segment)
+      if (!(await this.#verifyAsync(range, true, bounds))) this.#failed = range
     } catch (error) {
       // The range stays unverified, so the fetch that needs it reads it again and reports this.
       if (!(error instanceof ClusterError)) throw error
@@ -166,16 +207,18 @@ export class SegmentVerifier {
     }
   }
 
-  #verifyAsync({ from: start, to }: ByteRange, usesWindow: boolean): Promise<boolean> {
+  #verifyAsync(
+    { from: start, to }: ByteRange,
+    usesWindow: boolean,
+    bounds: SegmentBounds,
+  ): Promise<boolean> {
     const { file } = this.#segment
-    // The index is loaded now, but may be evicted during the wait.
-    const bounds = this.#segments.boundsOf(this.#segment)
     return this.#context.verifications.run(async () => {
       // Another consumer may have verified the range while this one was waiting.
       const from = usesWindow ? this.#firstUnverified(start) : start
       if (from >= to) return true
       if (file.isClosed) return false
-      const batches = boundedRange(bounds, from, to)
+      const batches = withOwnBounds(boundedRange(bounds, from, to))
       const modificationCount = this.#modificationCount
       const isValid = await file.withDescriptor(from, to - from, range =>
         this.#port.verify({ ...range, batches }, this.#context.directory),

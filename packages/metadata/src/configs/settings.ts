@@ -84,7 +84,7 @@ test.transaction.first.epoch | int | 0 | R | 0..32766 | Initial producer epoch o
 test.transaction.version | int | 2 | R | 0..2 | Finalized level of transaction.version, for testing the older protocol. It must be the same on all nodes.
 v8.tuning | boolean | true | R |  | Whether a node that runs in its own process sets V8 flags and triggers garbage collections itself.
 zero.copy.enable | boolean | true | R |  | Whether large fetches from disk use sendfile. It applies to Linux, on listeners without TLS.
-zero.copy.verify.interval.ms | long | 60000 | R | >=0 | How long a zero-copy fetch trusts records that the node has written or verified; 0 verifies checksums on every fetch. Unless it is set explicitly, it applies only to clients that are known to verify checksums.
+zero.copy.verify.interval.ms | long | 60000 | R | >=0 | How long a zero-copy fetch trusts records that the node has written or verified; 0 verifies checksums on every fetch. Unless it is set explicitly, it applies only to clients that are known to verify checksums. Unless it is 0, those clients also get older records of a partition with one replica after a check of only the batch headers.
 `,
   'broker',
 )

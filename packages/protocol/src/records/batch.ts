@@ -76,6 +76,36 @@ export interface BatchHeader {
   readonly recordCount: number
 }
 
+/** The header fields that place a batch in a log. */
+export type BatchExtent = Pick<
+  BatchHeader,
+  | 'baseOffset'
+  | 'sizeBytes'
+  | 'partitionLeaderEpoch'
+  | 'crc'
+  | 'lastOffsetDelta'
+  | 'lastOffset'
+  | 'recordCount'
+>
+
+/**
+ * Like `readBatchHeader`, for scans of many small batches. It checks nothing, and `crc` is signed,
+ * because V8 would allocate a larger number.
+ */
+export function readBatchExtent(bytes: Uint8Array, position: number): BatchExtent {
+  const baseOffset = int64At(bytes, position)
+  const lastOffsetDelta = int32At(bytes, position + 23)
+  return {
+    baseOffset,
+    sizeBytes: batchSizeBytes(bytes, position),
+    partitionLeaderEpoch: int32At(bytes, position + leaderEpochPosition),
+    crc: int32At(bytes, position + CRC_OFFSET),
+    lastOffsetDelta,
+    lastOffset: baseOffset + lastOffsetDelta,
+    recordCount: int32At(bytes, position + 57),
+  }
+}
+
 export const batchBaseOffset = (bytes: Uint8Array, position: number): number =>
   int64At(bytes, position)
 

@@ -69,7 +69,12 @@ import {
   type SourceResult,
   visibleEndOffset,
 } from './fetch-source.ts'
-import { concurrentBytesMax, type DiskRead, totalBytesMaxOf } from './response-loader.ts'
+import {
+  concurrentBytesMax,
+  type DiskRead,
+  leavesChecksumsToClient,
+  totalBytesMaxOf,
+} from './response-loader.ts'
 
 interface ConsumerReadContext extends FileFetchContext, FetchSources, FollowerReadServices {
   readonly timers: TimerQueue
@@ -203,7 +208,8 @@ export class ConsumerReads {
     const endOffset = visibleEndOffset(partition, request.isolation)
     const limitBytes = Math.min(Math.max(part.maxBytes, 0), concurrentBytesMax)
     const maxBytes = log.fileState ? sizeBytesFrom(log.fileState.segments, offset, limitBytes) : 0
-    return { part, log, offset, endOffset, maxBytes }
+    const leavesChecksums = leavesChecksumsToClient(request, partition)
+    return { part, log, offset, endOffset, maxBytes, leavesChecksumsToClient: leavesChecksums }
   }
 
   /**

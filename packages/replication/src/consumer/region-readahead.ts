@@ -46,6 +46,7 @@ export class RegionReadahead {
           reader: request.isolation,
           isReadahead: true,
           usesVerificationWindow: true,
+          leavesChecksumsToClient: read.leavesChecksumsToClient,
         }
         const { loaded } = new FileFetch(log, offset, limits, true)
         await (this.#stalledDirs?.awaitRead(log, loaded) ?? loaded)

@@ -2,6 +2,7 @@ import type { Offset } from '@trimaran/common'
 import { type PartitionLog, regionBytesMin } from '@trimaran/log'
 import { FileFetch } from '../file-fetch.ts'
 import type { StalledDirs } from '../disks/stalled-dirs.ts'
+import type { Partition } from '../partition.ts'
 import type { FetchPartition, FetchRequest } from '../types.ts'
 
 /**
@@ -30,6 +31,8 @@ export interface DiskRead {
   readonly endOffset: Offset
   /** The partition's limit, or less if the log cannot fill it. The read is limited to this. */
   readonly maxBytes: number
+  /** See `RegionOptions`. */
+  readonly leavesChecksumsToClient: boolean
 }
 
 /** Returns null unless the partition's next records must be read from disk. */
@@ -40,6 +43,17 @@ const allowsRegions = (request: FetchRequest): boolean =>
 
 export const usesVerificationWindow = (request: FetchRequest): boolean =>
   'usesVerificationWindow' in request && request.usesVerificationWindow === true
+
+/**
+ * If the node finds corruption itself, another replica takes over and the application notices
+ * nothing. Without another replica, the consumer cannot get the records whoever finds it. One that
+ * is out of sync still counts, because it may return with an intact copy.
+ */
+export const leavesChecksumsToClient = (request: FetchRequest, partition: Partition): boolean =>
+  'clientVerifiesChecksums' in request &&
+  request.clientVerifiesChecksums === true &&
+  partition.replicas.length === 1 &&
+  partition.health.kind === 'healthy'
 
 export const totalBytesMaxOf = (request: FetchRequest): number =>
   request.totalBytesMax ?? request.maxBytes
@@ -141,6 +155,7 @@ export class ResponseLoader {
       reader: this.#request.isolation,
       reserveMemory,
       usesVerificationWindow: usesVerificationWindow(this.#request),
+      leavesChecksumsToClient: read.leavesChecksumsToClient,
     }
     const fetch = new FileFetch(log, offset, limits, allowsRegions(this.#request))
     return { read, fetch, isReduced: () => (reservedBytes ?? maxBytes) < read.maxBytes }

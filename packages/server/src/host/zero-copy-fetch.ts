@@ -6,7 +6,7 @@ import type { SendRegions } from '@trimaran/listener/listener-context'
 import type { VerificationRange, ZeroCopyPort } from '@trimaran/log'
 import type { Settings } from '@trimaran/metadata'
 import { memoryBudgets } from '@trimaran/runtime/memory-budgets'
-import type { RangeVerifier, ResponseSender, SystemCalls } from '@trimaran/zero-copy'
+import type { CachedFiles, RangeVerifier, ResponseSender, SystemCalls } from '@trimaran/zero-copy'
 
 export const supportsSystemCalls = (): boolean =>
   process.platform === 'linux' &&
@@ -16,6 +16,7 @@ export const supportsSystemCalls = (): boolean =>
 /** Connects a node's logs and listener to the zero-copy package, which it loads on first use. */
 export class ZeroCopyFetch implements ZeroCopyPort {
   readonly verifyIntervalMs: number
+  cachedFiles: CachedFiles | undefined
   readonly #logEvent: LogEvent
   readonly #threadCountMax: number
   /**
@@ -91,8 +92,9 @@ export class ZeroCopyFetch implements ZeroCopyPort {
     try {
       const loaded = await import('@trimaran/zero-copy')
       if (!this.isEnabled) return false
-      this.#calls = loaded.loadSystemCalls()
-      this.#sender = new loaded.ResponseSender({ calls: this.#calls, logEvent })
+      const calls = (this.#calls = loaded.loadSystemCalls())
+      const cachedFiles = (this.cachedFiles = new loaded.CachedFiles(calls))
+      this.#sender = new loaded.ResponseSender({ calls, cachedFiles, logEvent })
       this.#createVerifier = () => new loaded.RangeVerifier(logEvent)
       this.#isAvailable = true
     } catch (err) {
