@@ -3,7 +3,7 @@
  * are validated together by `checkBatches`, which may run on a worker thread.
  */
 import { arrayOfLength, type JobPayload } from '@trimaran/common'
-import { type TopicImage, internalTopics, readOnlyReason } from '@trimaran/metadata'
+import { type Image, type TopicImage, internalTopics, readOnlyReason } from '@trimaran/metadata'
 import {
   type BatchHeader,
   type BatchRules,
@@ -51,7 +51,7 @@ function checkTopics(job: ProduceJob): boolean {
       if (job.pace.endsStep(weightOf(partition.sizeBytes))) return false
     }
   }
-  job.topicData = null
+  job.topicData = job.image = null
   return true
 }
 
@@ -64,14 +64,15 @@ const missingTransactionalId: Rejection = {
 function checkTopic({ name, topicId, partitionData }: TopicData, job: ProduceJob): ProducedTopic {
   const { apiVersion } = job.context.header
   const byId = apiVersion >= 13
-  const image = byId ? job.image.topicsById.get(topicId) : job.image.topicsByName.get(name)
+  const metadata = job.image as Image
+  const image = byId ? metadata.topicsById.get(topicId) : metadata.topicsByName.get(name)
   const ifUnknown = byId ? unknownTopicId : unknownPartition
   return {
     name,
     topicId,
     partitionResponses: arrayOfLength(partitionData.length),
     image,
-    rules: image && batchRules(image, apiVersion, job.context, job.image),
+    rules: image && batchRules(image, apiVersion, job.context, metadata),
     rejection: validateAcksAndTopic(job, image) ?? (image === undefined ? ifUnknown : null),
   }
 }

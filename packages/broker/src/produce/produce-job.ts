@@ -107,8 +107,6 @@ export class ProduceJob implements SlicedJob {
   readonly name = 'Produce'
   readonly client: HandlerContext['connection']
   readonly context: HandlerContext
-  /** The request was authorized against this image. A later one may resolve other topic ids. */
-  readonly image: Image
   /**
    * A request that is not wide runs without interruption, and so needs one group write and one
    * replica fetch.
@@ -126,6 +124,11 @@ export class ProduceJob implements SlicedJob {
 
   /** Null after validation, which moves its contents to `topics` and `all`. */
   topicData: ProduceRequest['topicData'] | null
+  /**
+   * The request was authorized against this image, and a later one may resolve other topic ids.
+   * Null after validation.
+   */
+  image: Image | null
   readonly topics: ProducedTopic[]
   readonly all: ProducedPartition[]
   /** How many topics validation has reached, and how many partitions of the last one. */

@@ -5,8 +5,14 @@ import { CloseConnection } from '@trimaran/protocol/connection'
 import type { AppendResult, OpenProduce, PendingProduce } from '@trimaran/replication'
 import { LeaderHints } from '../metadata/topics.ts'
 import type { TopicMetrics } from '../metrics/metrics.ts'
+import { topicMetricsOf } from '../metrics/topic-metrics.ts'
 import type { Appended } from '../transactions/connection-order.ts'
-import type { ProducedPartition, ProduceJob, ProduceResponse } from './produce-job.ts'
+import type {
+  ProducedPartition,
+  ProducedTopic,
+  ProduceJob,
+  ProduceResponse,
+} from './produce-job.ts'
 
 /** Null for acks=0. */
 export type OptionalResponse = ProduceResponse | null
@@ -63,19 +69,19 @@ export class DelayedResponse implements Appended<OptionalResponse>, PendingProdu
 }
 
 function fillResponse(job: ProduceJob): boolean {
-  const { metrics, image } = job.context
   const { results } = job.open as OpenProduce
-  const { topicsByName } = image()
+  let topic: ProducedTopic | undefined
+  let metrics: readonly TopicMetrics[] | undefined
   while (job.position < job.all.length) {
     const partition = job.all[job.position++] as ProducedPartition
     if (partition.resultIndex >= 0)
       applyResult(partition, results[partition.resultIndex] as AppendResult, job)
     job.firstErrorCode ||= partition.errorCode
-    recordMetrics(partition, metrics.allTopics)
-    // A request can outlive its topic, and must not recreate the series of a deleted one.
-    const name = partition.topic.image?.name
-    if (name !== undefined && (topicsByName === job.image.topicsByName || topicsByName.has(name)))
-      recordMetrics(partition, metrics.forTopic(name))
+    if (metrics === undefined || partition.topic !== topic) {
+      topic = partition.topic
+      metrics = topicMetricsOf(topic.image?.name ?? null, job.context)
+    }
+    for (const each of metrics) recordMetrics(partition, each)
     if (job.pace.endsStep()) return false
   }
   return true

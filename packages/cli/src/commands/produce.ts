@@ -94,7 +94,7 @@ export async function produce(topic: string, options: ProduceOptions): Promise<v
 
 /** Each read of a file passes through the thread pool, so larger reads than Node's are cheaper. */
 const openStandardInput = (): Readable =>
-  fstatSync(0).isFile()
+  process.stdin.fd === 0 && fstatSync(0).isFile()
     ? createReadStream('', { fd: 0, autoClose: false, highWaterMark: fileReadBytes })
     : process.stdin
 

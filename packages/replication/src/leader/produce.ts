@@ -125,7 +125,6 @@ export class Produces {
   appendTo(produce: OpenProduce, part: AppendPartition | MirrorAppend): void {
     const { acks } = produce.options
     const partition = this.#context.table.get(part.topicId, part.partition)
-    if (produce.window !== null) produce.lastStepMs = this.#context.clock.monotonicMs()
     const result = this.#appendBatch(partition, part, produce)
     const index = produce.count++
     produce.results[index] = result
@@ -234,6 +233,9 @@ export class Produces {
         errorMessage: 'The log directory does not respond.',
       }
     const endBefore = log.logEndOffset
+    // A small produce has only just begun when it appends its first batch.
+    const isFirst = produce.count === 0 && produce.window === null
+    const startMs = isFirst ? produce.lastStepMs : clock.monotonicMs()
     try {
       const appended =
         'write' in part
@@ -245,7 +247,7 @@ export class Produces {
       // The log does not grow if the batch is a duplicate from a producer retry.
       if (log.logEndOffset !== endBefore) {
         const nowMs = clock.monotonicMs()
-        metrics.appendTime.record(nowMs - produce.lastStepMs)
+        metrics.appendTime.record(nowMs - startMs)
         produce.lastStepMs = nowMs
         metrics.batchBytes.record(part.batch.length)
         this.#context.bulkReads.onAppend(part.batch.length)
