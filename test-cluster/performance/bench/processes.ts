@@ -23,11 +23,11 @@ const parseSchedstatMs = (text: string): number => Number(text.split(' ')[0]) / 
 export const mainThreadTimeMs = (pid: number): number =>
   parseSchedstatMs(readFileSync(`/proc/${pid}/task/${pid}/schedstat`, 'utf8'))
 
-/** Returns the CPU time of a JVM's JIT compiler threads. */
+/** Returns the CPU time of a JVM's JIT compiler threads, or of the threads on which V8 compiles. */
 export const jitTimeMs = (pid: number): number =>
   sum(
     readdirSync(`/proc/${pid}/task`)
-      .filter(thread => /^C[12] Compiler/.test(procText(`${pid}/task/${thread}/comm`)))
+      .filter(thread => /^C[12] Compiler|V8Worker/.test(procText(`${pid}/task/${thread}/comm`)))
       .map(thread => parseSchedstatMs(procText(`${pid}/task/${thread}/schedstat`))),
   )
 

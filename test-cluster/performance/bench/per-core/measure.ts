@@ -19,7 +19,7 @@ export interface Sample {
   readonly loopMicros: number
   /** The share of its core that the load has used. Near 1, it limits the rate. */
   readonly loadShare: number
-  /** The share of the core that Kafka's JIT compilers have used. */
+  /** The share of the core that the JIT compilers have used. */
   readonly jitShare: number
 }
 
@@ -40,8 +40,8 @@ export interface Timing {
 export const defaultTiming = { seconds: 0.75, warmUpSeconds: 12, rounds: 7 }
 
 const warmUpShares = { reused: 1 / 2, floor: 1 / 6 }
-/** Kafka is warm once its JIT compilers take less than this share of two intervals in a row. */
-const kafkaWarmUp = { jitShareMax: 0.03, intervalSeconds: 2, secondsMax: { new: 100, reused: 24 } }
+/** A broker is warm once its JIT compilers take less than this share of two intervals in a row. */
+const warmth = { jitShareMax: 0.03, intervalSeconds: 2, secondsMax: { new: 100, reused: 24 } }
 const profileSecondsMin = 3
 const firstResponseMsMax = 30_000
 const syncTimeoutMs = 300_000
@@ -105,7 +105,7 @@ async function untilLeading({ topic, leaders }: Target): Promise<void> {
 
 async function runRound({ side, servers, clients }: SideRun, seconds: number): Promise<Sample> {
   const { pids } = servers
-  const readJitMs = (): number => (side === 'kafka' ? sum(pids.map(jitTimeMs)) : 0)
+  const readJitMs = (): number => sum(pids.map(jitTimeMs))
   const jitBeforeMs = readJitMs()
   const readCpuMs = () => [sum(pids.map(cpuTimeMs)), sum(pids.map(mainThreadTimeMs))] as const
   const [before, loadBefore, startMs] = [readCpuMs(), process.cpuUsage(), performance.now()]
@@ -143,16 +143,16 @@ async function runRound({ side, servers, clients }: SideRun, seconds: number): P
   return sample
 }
 
-/** V8 compiles on the pinned core too, so every side gets the same minimum. */
+/** V8 compiles on the pinned core too, so both brokers follow the same rule. */
 async function warmUp(run: SideRun, secondsIfNew: number, isNew: boolean): Promise<void> {
   const share = run.side === 'floor' ? warmUpShares.floor : isNew ? 1 : warmUpShares.reused
   const secondsMin = secondsIfNew * share
   if (secondsMin === 0) return
-  if (run.side !== 'kafka') {
+  if (run.side === 'floor') {
     await runRound(run, (run.warmUpSeconds = secondsMin))
     return
   }
-  const { jitShareMax, intervalSeconds, secondsMax } = kafkaWarmUp
+  const { jitShareMax, intervalSeconds, secondsMax } = warmth
   const limit = secondsMax[isNew ? 'new' : 'reused']
   let warmIntervals = 0
   while (run.warmUpSeconds < Math.max(secondsMin, warmIntervals < 2 ? limit : 0)) {
