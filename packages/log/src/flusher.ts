@@ -181,14 +181,19 @@ export class Flusher {
       await this.#awaitDirectorySync()
       const startedMs = this.#context.clock.monotonicMs()
       const firstIndex = Math.max(0, this.#segments.floorIndex(this.#recoveryPoint))
+      let hasSynced = false
       for (const segment of this.#segments.all.slice(firstIndex)) {
         // The journal goes first, because recovery quarantines a last batch that lacks its entry.
         if (segment.journal.needsSync && this.#needsSync(segment, target))
           await this.#syncJournal(segment)
-        if (this.#needsSync(segment, target)) await this.#sync(segment, flush)
+        if (!this.#needsSync(segment, target)) continue
+        await this.#sync(segment, flush)
+        hasSynced = true
       }
       if (this.#isAbandoned) return
-      if (this.writeEpochs()) await this.#context.disk.settled(this.#segments.directory)
+      // Without an fsync, nothing has waited for an earlier truncation or reset.
+      if (this.writeEpochs() || !hasSynced)
+        await this.#context.disk.settled(this.#segments.directory)
       if (this.#isAbandoned) return
       // `settled` also resolves after a failed write, and the node keeps running if a secondary log
       // directory fails, so check for a failure explicitly.
@@ -207,8 +212,11 @@ export class Flusher {
 
   async #sync(segment: Segment, flush: Flush): Promise<void> {
     const { clock } = this.#context
-    const startedMs = clock.monotonicMs()
-    await segment.file.sync(() => this.#extend(flush, segment))
+    let startedMs = clock.monotonicMs()
+    await segment.file.sync(() => {
+      startedMs = clock.monotonicMs()
+      this.#extend(flush, segment)
+    })
     this.#context.events.flushed(clock.monotonicMs() - startedMs)
   }
 

@@ -1,4 +1,5 @@
 /** Which records a flush makes durable besides those that were appended before it was requested. */
+import { setImmediate } from 'node:timers/promises'
 import { expect, test } from 'vitest'
 import { Bench } from '@trimaran/test-support/log/fixtures'
 
@@ -42,4 +43,23 @@ test('a flush does not cover a record in a segment that it has not synced (P31)'
     each.append()
   })
   expect(bench.log).toMatchObject({ recoveryPoint: 1, logEndOffset: 2 })
+})
+
+// The caller removes a marker afterwards, without which the old records would count as verified.
+test.each([
+  ['a reset', log => log.truncateFullyAndStartAt(10)],
+  ['a truncation', log => log.truncateTo(1)],
+])('a flush without an fsync still waits until %s is on disk', async (_, change) => {
+  const bench = new Bench()
+  bench.appendMany(2)
+  await bench.log.flush()
+  change(bench.log)
+  const queued = Promise.withResolvers()
+  bench.servingDisk.settled = () => queued.promise
+  let isFlushed = false
+  const flushed = bench.log.flush().then(() => (isFlushed = true))
+  await setImmediate()
+  expect(isFlushed).toBe(false)
+  queued.resolve()
+  await flushed
 })
