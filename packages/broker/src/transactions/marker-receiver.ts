@@ -18,7 +18,7 @@ const appendsPerStep = 4
  * Completing the writes takes about as long as the appends, and happens between the slices. The
  * scheduler would take that for a busy node, and give the job its longest slices.
  */
-const sliceStepsMax = 32
+const sliceStepsMax = 8
 /** The first slice shares its event loop iteration with the coordinator's decision. */
 const untimedSteps = 4
 
