@@ -96,7 +96,8 @@ export class ResponseSender {
     const finish = (transfer: Transfer): Promise<void> | null =>
       this.#onTransfer(response, transfer, onSent) ? null : this.#copyNext(response, region)
     if (response.hasFailed) return finish({ result: null, offeredBytes })
-    const range = region.rangeIfOpen?.(position)
+    // On XFS, `sendfile` waits for a write to the same file, which may wait for the disk.
+    const range = region.isBeingWritten?.() === true ? null : region.rangeIfOpen?.(position)
     const transfer = range ? cachedFiles.send(socket, range) : null
     if (transfer !== null) return finish(transfer)
     return region

@@ -284,3 +284,16 @@ describe.runIf(process.platform === 'linux').each([
     expect(fs.statSync(path)).toMatchObject({ ino, size: log.sizeBytes })
   })
 })
+
+test('a segment that is being written is sent by a thread', { tags: 'needs-linux' }, async () => {
+  const { fill, fetch } = openLog()
+  await fill(4, 64 * KiB)
+  const { region } = await fetch(0)
+  const open = region.open.bind(region)
+  region.open = () => ({ ...open(), isBeingWritten: () => true })
+  const sendfileSync = vi.fn<() => number>()
+  const response = await respondWith([region], { sendfileSync })
+  expect(await response.isIntact()).toBe(true)
+  expect(response.state.sentBytes).toBeGreaterThan(0)
+  expect(sendfileSync).not.toHaveBeenCalled()
+})

@@ -32,6 +32,8 @@ export interface OpenRegion {
    * descriptor is valid only until the caller yields.
    */
   rangeIfOpen?(from: number): DescriptorRange | null
+  /** On some file systems, a write in progress blocks every read of its file. */
+  isBeingWritten?(): boolean
   /** Releases the file. Later calls still succeed while its segment is part of the log. */
   close(): void
 }

@@ -18,7 +18,7 @@ import { type BoundedRange, HeaderValidator } from './header-validator.ts'
 const chunkBytes = 256 * 1024
 /** With smaller batches, one read per header costs as much as reading and verifying everything. */
 export const headerCheckBatchBytesMin = 8 * 1024
-/** A header check tolerates this many small batches, such as transaction markers, in a row. */
+/** A header check allows this many batches more, such as transaction markers, than that size. */
 const smallBatchesMax = 8
 
 /**

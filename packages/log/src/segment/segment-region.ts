@@ -94,6 +94,7 @@ export class SegmentRegion implements FileRegion {
           }),
         )
       },
+      isBeingWritten: () => file.lastWrite !== null,
       rangeIfOpen: from => {
         throwIfUnreadable()
         const fd = file.descriptorIfOpen(this.#position + this.length)

@@ -92,7 +92,9 @@ export class SegmentVerifier {
 
   /** Verifies a region later, unless its consumer continues after it. */
   awaitConfirmation(from: number, to: number): void {
-    this.#unconfirmed ??= new UnconfirmedRegions(this.#segment, this.#segments)
+    this.#unconfirmed ??= new UnconfirmedRegions(this.#segment, this.#segments, range =>
+      this.#verifyAsync(range, true, this.#segments.boundsOf(this.#segment)),
+    )
     this.#unconfirmed.add(from, to)
   }
 
@@ -139,7 +141,9 @@ export class SegmentVerifier {
     // The index is loaded now, but may be evicted during a wait.
     const bounds = this.#segments.boundsOf(this.#segment)
     if (files !== undefined && regionStart !== null && options.isReadahead !== true) {
-      for (let turn; (turn = files.nextTurn()) !== null;) yield* this.#await(turn)
+      // One wait is enough. Busy senders could otherwise use up every iteration first.
+      const turn = files.nextTurn()
+      if (turn !== null) yield* this.#await(turn)
       const cached = this.#mayLeaveChecksums(regionStart) ? this.#rangeIfOpen(range, bounds) : null
       const hasValidHeaders = cached && files.verifyHeaders(cached)
       if (hasValidHeaders !== null) return hasValidHeaders ? 'headersOnly' : 'rejected'

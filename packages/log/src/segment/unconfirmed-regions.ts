@@ -25,11 +25,17 @@ export class UnconfirmedRegions {
   readonly #segment: Segment
   readonly #segments: Segments
   readonly #truncationCount: number
+  readonly #verifyInThread: (region: SentRegion) => Promise<boolean>
   /** Oldest first. */
   #regions: SentRegion[] = []
   #isWatching = false
 
-  constructor(segment: Segment, segments: Segments) {
+  constructor(
+    segment: Segment,
+    segments: Segments,
+    verifyInThread: (region: SentRegion) => Promise<boolean>,
+  ) {
+    this.#verifyInThread = verifyInThread
     this.#segment = segment
     this.#segments = segments
     this.#truncationCount = segment.file.truncationCount
@@ -68,7 +74,8 @@ export class UnconfirmedRegions {
     const nowMs = clock.monotonicMs()
     for (const region of this.#regions.filter(({ dueMs }) => dueMs <= nowMs)) {
       try {
-        await verifications.run(async () => segments.readAsync(() => this.#verify(region)))
+        if (this.#isCurrent(region) && !(await this.#verifyInThread(region)))
+          await verifications.run(async () => segments.readAsync(() => this.#diagnose(region)))
       } catch (error) {
         // The log is closed, or has already reported the failed read.
         if (!(error instanceof ClusterError)) throw error
@@ -78,11 +85,16 @@ export class UnconfirmedRegions {
     this.#watch()
   }
 
-  *#verify(region: SentRegion): ReadTask<void> {
+  #isCurrent(region: SentRegion): boolean {
+    const { isClosed, truncationCount } = this.#segment.file
+    return !isClosed && truncationCount === this.#truncationCount && this.#regions.includes(region)
+  }
+
+  /** The thread does not say why it has rejected a region. */
+  *#diagnose(region: SentRegion): ReadTask<void> {
+    if (!this.#isCurrent(region)) return
     const segment = this.#segment
     const { file, baseOffset: minOffset } = segment
-    const isUnchanged = !file.isClosed && file.truncationCount === this.#truncationCount
-    if (!isUnchanged || !this.#regions.includes(region)) return
     const bounds = this.#segments.boundsOf(segment)
     const range = { from: region.from, to: region.to, minOffset, bounds, verify: true }
     const { position, problem } = yield* scanBatches(file, range, () => true)
