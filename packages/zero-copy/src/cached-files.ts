@@ -5,7 +5,7 @@ import type { CachedFileAccess, VerificationRange } from '@trimaran/log'
 import { verifyHeaders } from '@trimaran/log/range-check'
 import type { SystemCalls } from './system-calls.ts'
 
-/** After this much time in one event loop iteration, further calls wait for the next one. */
+/** After this much time in one event loop iteration, further calls of a kind wait for the next. */
 const iterationMaxMs = 1
 /** Sending this much takes about half a millisecond. */
 const callBytesMax = 2 * 1024 * 1024
@@ -20,17 +20,20 @@ const headerCheckBytesMax = 16 * 1024 * 1024
  */
 export class CachedFiles implements CachedFileAccess {
   readonly #calls: SystemCalls
-  #spentMs = 0
-  #isResetScheduled = false
-  #nextIteration: PromiseWithResolvers<void> | null = null
+  readonly #sends = new IterationBudget()
+  /** Separate, because busy senders resume first and would leave no time for the checks. */
+  readonly #checks = new IterationBudget()
 
   constructor(calls: SystemCalls) {
     this.#calls = calls
   }
 
-  nextTurn(): Promise<void> | null {
-    if (this.#spentMs < iterationMaxMs) return null
-    return (this.#nextIteration ??= Promise.withResolvers()).promise
+  nextCheckTurn(): Promise<void> | null {
+    return this.#checks.nextTurn()
+  }
+
+  nextSendTurn(): Promise<void> | null {
+    return this.#sends.nextTurn()
   }
 
   modifiedAtMs(range: DescriptorRange): number | null {
@@ -50,7 +53,7 @@ export class CachedFiles implements CachedFileAccess {
       (position, count) => this.#calls.readCached({ fd, position, lengthBytes: count }),
       batches,
     )
-    this.#charge(startMs)
+    this.#checks.charge(startMs)
     return isValid
   }
 
@@ -60,11 +63,22 @@ export class CachedFiles implements CachedFileAccess {
     if (!this.#calls.isCached(start)) return null
     const startMs = performance.now()
     const result = this.#calls.sendfileSync(socket, start)
-    this.#charge(startMs)
+    this.#sends.charge(startMs)
     return { result, offeredBytes: start.lengthBytes }
   }
+}
 
-  #charge(startMs: number): void {
+class IterationBudget {
+  #spentMs = 0
+  #isResetScheduled = false
+  #nextIteration: PromiseWithResolvers<void> | null = null
+
+  nextTurn(): Promise<void> | null {
+    if (this.#spentMs < iterationMaxMs) return null
+    return (this.#nextIteration ??= Promise.withResolvers()).promise
+  }
+
+  charge(startMs: number): void {
     this.#spentMs += performance.now() - startMs
     if (this.#isResetScheduled) return
     this.#isResetScheduled = true

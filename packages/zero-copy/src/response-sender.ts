@@ -64,7 +64,7 @@ export class ResponseSender {
         const part = parts[response.index] as Part
         const pending = isBytes(part)
           ? this.#sendBytes(response, part, onSent)
-          : (this.#options.cachedFiles.nextTurn() ?? this.#sendRegion(response, part, onSent))
+          : (this.#options.cachedFiles.nextSendTurn() ?? this.#sendRegion(response, part, onSent))
         if (pending !== null) await response.wait(pending)
       }
       if (!response.isWritable) return []

@@ -51,17 +51,21 @@ describe('records in the page cache', { tags: 'needs-linux' }, () => {
     closeSync(fd)
   })
 
-  test('a check waits for the next iteration once this one has no time left', async () => {
-    const isCached = () => true
-    const sendfileSync = () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2) && 1
-    const { cachedFiles, headerCheck, fetch } = await openOldLog({
-      calls: { isCached, sendfileSync },
-    })
+  test('a check waits for the next iteration after other checks, but not after sends', async () => {
+    const takeTime = () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2) && 1
+    const system = loadSystemCalls()
+    const readCached = range => takeTime() && system.readCached(range)
+    const calls = { isCached: () => true, sendfileSync: takeTime, readCached }
+    const { cachedFiles, headerCheck, fetch } = await openOldLog({ calls })
     cachedFiles.send(null, { fd: -1, position: 0, lengthBytes: 1 })
+    expect(cachedFiles.nextSendTurn()).not.toBeNull()
+    expect(cachedFiles.nextCheckTurn()).toBeNull()
+    const bounds = { baseOffset: 0, endOffset: 1, sizeBytes: KiB }
+    cachedFiles.verifyHeaders({ fd: -1, lengthBytes: KiB, batches: { from: 0, to: KiB, bounds } })
     const fetched = fetch(0, verifying)
-    expect(headerCheck).not.toHaveBeenCalled()
-    expect((await fetched).region).toBeDefined()
     expect(headerCheck).toHaveBeenCalledOnce()
+    expect((await fetched).region).toBeDefined()
+    expect(headerCheck).toHaveBeenCalledTimes(2)
   })
 })
 

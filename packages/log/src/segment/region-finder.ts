@@ -22,7 +22,7 @@ export interface VerificationRange extends DescriptorRange {
  */
 export interface CachedFileAccess {
   /** Returns null, or a promise if this event loop iteration has no time left for a check. */
-  nextTurn(): Promise<void> | null
+  nextCheckTurn(): Promise<void> | null
   modifiedAtMs(range: DescriptorRange): number | null
   /** Like `ZeroCopyPort.verify`, without the checksums. */
   verifyHeaders(range: VerificationRange): boolean | null

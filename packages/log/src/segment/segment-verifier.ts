@@ -141,9 +141,7 @@ export class SegmentVerifier {
     // The index is loaded now, but may be evicted during a wait.
     const bounds = this.#segments.boundsOf(this.#segment)
     if (files !== undefined && regionStart !== null && options.isReadahead !== true) {
-      // One wait is enough. Busy senders could otherwise use up every iteration first.
-      const turn = files.nextTurn()
-      if (turn !== null) yield* this.#await(turn)
+      for (let turn; (turn = files.nextCheckTurn()) !== null;) yield* this.#await(turn)
       const cached = this.#mayLeaveChecksums(regionStart) ? this.#rangeIfOpen(range, bounds) : null
       const hasValidHeaders = cached && files.verifyHeaders(cached)
       if (hasValidHeaders !== null) return hasValidHeaders ? 'headersOnly' : 'rejected'
