@@ -13,8 +13,8 @@ import { roundsMin, type WorkloadRun } from './runner.ts'
 
 /** Kafka takes over ten seconds to start or fail over, with little relative variance. */
 const kafkaRounds = roundsMin
-/** Long enough for V8 to shrink an idle heap. */
-const idleMs = 20_000
+/** Long enough for V8 to shrink an idle heap, for which it waits 30 s. */
+const idleMs = 35_000
 /** A JVM with a fixed heap size does not shrink it. */
 const kafkaIdleMs = 5_000
 

@@ -153,7 +153,8 @@ async function main(args: string[]): Promise<void> {
   process.stdout.write(`${report}\n`)
   const missing = options.isPublishing ? publish(root, results) : []
   if (options.isPublishing) log('Updated docs/reference/benchmarks.md and README.md.')
-  if (missing.length > 0) log(`Some results are missing; add them with --again ${missing.join()}.`)
+  if (missing.length > 0)
+    log(`Some results are missing. Add --again ${missing.join()} to the command.`)
   if (missing.length > 0 || (isMeasuring && targets.some(({ isMet }) => !isMet)))
     process.exitCode = 1
 }

@@ -345,7 +345,7 @@ export function publish(root: string, results: Results): string[] {
     throw new Error('only a run with --kafka and without --smoke can be published')
   const busy = busyWorkloads(results).join()
   if (busy !== '')
-    throw new Error(`the machine was busy. Stop other work, and repeat with --again ${busy}`)
+    throw new Error(`the machine was busy. Stop other work, and add --again ${busy} to the command`)
   writeBlock(join(root, 'docs/reference/benchmarks.md'), 'bench', resultsMarkdown(results))
   writeBlock(join(root, 'README.md'), 'bench', readmeMarkdown(results))
   return published.filter(each => publishable(results, each) === undefined).map(({ name }) => name)

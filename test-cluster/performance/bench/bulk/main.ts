@@ -168,7 +168,9 @@ export async function runBulk(args: string[]): Promise<number> {
     }
   }
   print(['', ...verdicts, conditions].join('\n'))
-  if (options.readme === true && rows.length === items.size) {
+  if (options.readme === true && rows.length < items.size)
+    print('Nothing was published, because not every item was measured.')
+  else if (options.readme === true) {
     const block = [tableHead, ...rows, '', conditions].join('\n')
     writeBlock(join(root, 'docs/reference/benchmarks.md'), 'bench-bulk', block)
   }

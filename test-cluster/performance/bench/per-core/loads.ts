@@ -193,7 +193,7 @@ export const loads: readonly Load[] = [
   {
     ...reads,
     name: 'old-verifying',
-    title: 'old records, for a client that verifies checksums',
+    title: 'old records of a sole replica, for a client that verifies checksums',
     // This makes every record older than the verification window, without a wait.
     settings: { 'zero.copy.verify.interval.ms': '1' },
     connect: target => oldRecordConsumers(target, 'kgo'),
