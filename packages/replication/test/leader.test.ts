@@ -25,16 +25,18 @@ const lagTimeMaxMs = 30_000
 
 interface Setup extends Partial<Omit<LeaderStateOptions, 'image' | 'context'>> {
   readonly broker?: LeaderContext['broker']
+  readonly commitLimit?: LeaderContext['commitLimit']
   readonly image?: Partial<PartitionImage>
   readonly fenced?: ReadonlySet<BrokerId>
 }
 
 function leaderOf(setup: Setup = {}): LeaderState {
-  const { image: overrides, fenced, broker, ...options } = setup
+  const { image: overrides, fenced, broker, commitLimit, ...options } = setup
   return new LeaderState({
     context: {
       selfId: 1,
       lagTimeMaxMs,
+      commitLimit,
       broker:
         broker ??
         (brokerId => ({
@@ -242,6 +244,16 @@ test('a replica that catches up joins the ISR only after the controller agrees, 
   expect(leader.isrState).toEqual({ kind: 'committed', isr: new Set([1, 2, 3]) })
   fetched(leader, 3, 12, 3)
   expect(leader.highWatermark).toBe(12)
+})
+
+test('a replica does not join the ISR because the high watermark waits for an fsync', () => {
+  const leader = leaderOf({ image: { isr: [1, 2] }, commitLimit: () => 5 })
+  fetched(leader, 2, 10)
+  expect(leader.highWatermark).toBe(5)
+  fetched(leader, 3, 5)
+  expect(leader.takeProposal()).toBeNull()
+  fetched(leader, 3, 10)
+  expect(leader.isrState).toMatchObject({ kind: 'pendingExpand', adding: 3 })
 })
 
 test('a replica that joins below the log end gets the full lag time (P30)', () => {

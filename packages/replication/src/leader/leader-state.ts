@@ -70,6 +70,11 @@ export class LeaderState {
   #logEndOffset: Offset
   #durableEndOffset: Offset
   #highWatermark: Offset
+  /**
+   * Where the high watermark would be if it did not wait for the leader's fsync. A follower must
+   * have reached this to join the ISR, or one that has just been removed would return at once.
+   */
+  #joinOffset: Offset
   /** This leader or an earlier one may have acknowledged any record below this offset. */
   #acknowledgedEndOffset: Offset
   #nextIncompleteProposalMs = -Infinity
@@ -88,7 +93,7 @@ export class LeaderState {
     this.#minInsyncReplicas = options.minInsyncReplicas
     this.#logEndOffset = options.logEndOffset
     this.#durableEndOffset = options.durableEndOffset
-    this.#highWatermark = options.highWatermark
+    this.#highWatermark = this.#joinOffset = options.highWatermark
     this.#acknowledgedEndOffset = options.logEndOffset
     this.#state = committedIsr(image.isr)
     this.#maximal = maximalIsr(this.#state)
@@ -467,7 +472,7 @@ export class LeaderState {
     const { brokerId } = replica
     if (replica.partitionEpoch < replica.leftInPartitionEpoch) return
     if (this.#state.kind !== 'committed' || this.#state.isr.has(brokerId)) return
-    if (replica.logEndOffset < 0 || replica.logEndOffset < this.#highWatermark) return
+    if (replica.logEndOffset < 0 || replica.logEndOffset < this.#joinOffset) return
     if (replica.logEndOffset < this.epochStartOffset) return
     if (!this.#isEligible(brokerId, replica.brokerEpoch)) return
     if (replica.isRecordedIncomplete || this.hasAcknowledgedRecords(replica))
@@ -494,8 +499,7 @@ export class LeaderState {
   #advanceHighWatermark(nowMs: number): void {
     this.#awaitsJoiningReplica = false
     if (!this.hasEnoughReplicas) return
-    const limit = this.#context.commitLimit?.(this.#state) ?? Infinity
-    let committed = Math.min(this.#durableEndOffset, limit)
+    let committed = this.#durableEndOffset
     for (const brokerId of this.#maximal) {
       if (brokerId === this.#context.selfId) continue
       const replica = must(this.#progressOf(brokerId), 'an ISR member is not an assigned replica')
@@ -507,6 +511,8 @@ export class LeaderState {
       if (replica.logEndOffset < committed) this.#awaitsJoiningReplica = true
       committed = Math.min(committed, replica.logEndOffset)
     }
+    this.#joinOffset = Math.max(this.#joinOffset, committed)
+    committed = Math.min(committed, this.#context.commitLimit?.(this.#state) ?? Infinity)
     if (committed > this.#highWatermark) this.#highWatermark = committed
   }
 
