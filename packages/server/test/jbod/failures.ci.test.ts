@@ -310,7 +310,8 @@ test('datasets of one ZFS pool count its free space once', async () => {
   await nodes.boot(1)
   await nodes.run(5_000)
   const { totalBytes, usableBytes } = nodes.node(1).statusSources().logDirs.sizes
-  expect(totalBytes).toBe(14e9)
+  // Both sizes include the few bytes that were written since the last measurement.
+  expect(totalBytes / 1e9).toBeCloseTo(14)
   expect(usableBytes / 1e9).toBeCloseTo(10)
 })
 

@@ -124,7 +124,10 @@ export const logMutations = {
     row: 'B62',
     rule: 'fsync errors are ignored',
     edits: [
-      flusher('this.#extend(flush, segment))', 'this.#extend(flush, segment)).catch(() => {})'),
+      flusher(
+        'this.#extend(flush, segment)\n    })',
+        'this.#extend(flush, segment)\n    }).catch(() => {})',
+      ),
       {
         file: 'storage/src/guarded-disk.ts',
         find: 'if (isFailure && !this.#halted) this.#onFailure(error)',
