@@ -30,6 +30,7 @@ export class Nodes {
   logLevels = undefined
   readonly #machines = new Map()
   readonly #receivers = new Map()
+  readonly #killed = new WeakSet()
 
   machine(nodeId) {
     if (!this.#machines.has(nodeId)) this.wipe(nodeId)
@@ -75,7 +76,7 @@ export class Nodes {
         properties: loadConfig({}).properties,
         ...more,
       },
-      clock: this.clock,
+      clock: this.#clockUntil(() => this.#killed.has(node)),
       random: this.random.fork(this.random.between(0, 1e6)),
       disk,
       secondaryLogDirs,
@@ -122,6 +123,17 @@ export class Nodes {
     return node
   }
 
+  /** The clock of one process. Its timers end with it, including those that outlast a halt. */
+  #clockUntil(isKilled) {
+    const { clock } = this
+    return {
+      monotonicMs: () => clock.monotonicMs(),
+      wallMs: () => clock.wallMs(),
+      sliceSteps: () => clock.sliceSteps(),
+      wakeAt: (deadlineMs, wake) => clock.wakeAt(deadlineMs, () => isKilled() || wake()),
+    }
+  }
+
   receiver(nodeId) {
     return this.#receivers.get(nodeId)
   }
@@ -129,6 +141,7 @@ export class Nodes {
   kill(...nodeIds) {
     for (const nodeId of nodeIds) {
       this.running.get(nodeId).halt()
+      this.#killed.add(this.running.get(nodeId))
       this.running.delete(nodeId)
       this.#receivers.delete(nodeId)
     }
