@@ -82,6 +82,7 @@ export const clientCalls = {
   'Producer.flush': ({ producer }) => Promise.all([producer.send(record), producer.flush()]),
   'Producer.open': ({ producer }) => producer.open(),
   'Producer.send': ({ producer }) => producer.send(record),
+  'Producer.sendAll': ({ producer }) => producer.sendAll([record, record]),
   'ShareConsumer.[Symbol.asyncDispose]': ({ share }) => share[Symbol.asyncDispose](),
   'ShareConsumer.close': ({ share }) => Promise.all([share.poll(600_000), share.close()]),
   'ShareConsumer.commit': ({ share }) => share.poll(1).then(() => share.commit()),
