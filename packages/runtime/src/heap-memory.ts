@@ -128,7 +128,7 @@ export function releaseMemoryWhenIdle(random: Random): void {
     const isIdle = (spent.user + spent.system) / 1_000 <= periodMs * idleCpuShare
     allowYoungGenerationGrowth(hasLargeMemoryLimit && !isIdle)
     idleChecks = isIdle ? idleChecks + 1 : 0
-    if (!isIdle && ++busyChecks === busyChecksMin) setMemoryReducer(false)
+    if (!isIdle && ++busyChecks === busyChecksMin) delayMemoryReducer(true)
     // Startup alone can make the first check a busy one.
     const isWarmingUp = !isIdle && busyChecks > 1 && busyChecks <= busyChecksMin
     if (isWarmingUp && hasLargeMemoryLimit) raiseMallocTrimThreshold()
@@ -138,7 +138,7 @@ export function releaseMemoryWhenIdle(random: Random): void {
     if (busyChecks >= busyChecksMin) {
       if (idleChecks < idleChecksWhenWarmMin) return
       busyChecks = 0
-      setMemoryReducer(true)
+      delayMemoryReducer(false)
     }
     // One idle check is enough for the first collection, which frees the garbage from startup.
     if (idleChecks < (heapBytesAfterGc === 0 ? 1 : idleChecksMin)) return
@@ -163,11 +163,15 @@ function raiseMallocTrimThreshold(): void {
 }
 
 /**
- * Enables or disables V8's own collections in a heap that has been idle for 30 s, which also
- * deoptimize code. V8 reads `--memory-reducer` only at startup, but this limit each time.
+ * Postpones V8's own collections of an idle heap, which also deoptimize code, or restores V8's
+ * default delays. A collection that is already planned moves at the next full GC, or if the node is
+ * busy when it is due. Do not lower `--memory-reducer-gc-count` instead: V8 aborts the process if
+ * it has already started more collections than that.
  */
-function setMemoryReducer(isAllowed: boolean): void {
-  setFlagsFromString(`--memory-reducer-gc-count=${isAllowed ? 2 : 0}`)
+function delayMemoryReducer(isWarm: boolean): void {
+  const warmDelayMs = idleChecksWhenWarmMin * checkIntervalMs
+  setFlagsFromString(`--memory-reducer-delay-ms=${isWarm ? warmDelayMs : 8_000}`)
+  setFlagsFromString(`--gc-memory-reducer-start-delay-ms=${isWarm ? warmDelayMs : 30_000}`)
 }
 
 /** Runs a full GC. With `last-resort`, empty pages are also returned to the operating system. */

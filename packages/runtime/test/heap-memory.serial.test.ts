@@ -151,8 +151,10 @@ test.concurrent(
     // After a collection that finds the heap grown, V8 plans one of its own for an idle time.
     await memory.collectGarbage('regular')
     memory.releaseMemoryWhenIdle({ between: min => min })
-    for (let at = 0; !isOptimized(); at++) handle(at)
     await looks(5, 1_000_000)
+    // Load causes full GCs, each of which makes V8 plan its own again.
+    await memory.collectGarbage('regular')
+    for (let at = 0; !isOptimized(); at++) handle(at)
     await looks(100, 0)
     await sleep(5_000)
     const afterPause = isOptimized()
@@ -163,6 +165,35 @@ test.concurrent(
       ['--gc-memory-reducer-start-delay-ms=1500', '--memory-reducer-delay-ms=1500'],
     )
     expect(printed).toBe('true,false')
+  },
+)
+
+test.concurrent(
+  'a node survives load that begins between two idle collections of V8',
+  { timeout: 30_000 },
+  async ({ expect }) => {
+    const printed = await printedBy(
+      `
+    const { constants, PerformanceObserver } = await import('node:perf_hooks')
+    let look
+    globalThis.setInterval = callback => { look = callback; return { unref() {} } }
+    process.cpuUsage = () => ({ user: 1_000_000, system: 0 })
+    globalThis.kept = Array.from({ length: 400_000 }, (_, at) => ({ at }))
+    await memory.collectGarbage('regular')
+    await sleep(50)
+    memory.releaseMemoryWhenIdle({ between: min => min })
+    let hasCollected = false
+    new PerformanceObserver(list => {
+      hasCollected ||= list.getEntries().some(({ detail }) => detail.kind === constants.NODE_PERFORMANCE_GC_MAJOR)
+    }).observe({ type: 'gc' })
+    while (!hasCollected) await sleep(20)
+    for (let count = 0; count < 5; count++) look()
+    await sleep(2_000)
+    console.log('alive')
+  `,
+      ['--gc-memory-reducer-start-delay-ms=1500', '--memory-reducer-delay-ms=1500'],
+    )
+    expect(printed).toBe('alive')
   },
 )
 
