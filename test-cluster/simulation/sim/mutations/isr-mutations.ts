@@ -14,7 +14,7 @@ export const isrMutations = {
     edits: [
       leader(
         'nowMs <= (replica.catchUp?.joinDeadlineMs ?? -Infinity)',
-        'this.#isCaughtUp(replica, nowMs)',
+        'this.isCaughtUp(replica, nowMs)',
       ),
     ],
     focus: 'pauses',
