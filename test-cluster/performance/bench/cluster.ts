@@ -1,6 +1,8 @@
 import { readdirSync } from 'node:fs'
 import type { ClientSecurity } from '@trimaran/client'
+import { lastLogLines } from '@trimaran/local-cluster/processes/node-log'
 import { fetchText } from '@trimaran/local-cluster/processes/node-status'
+import { inspectProcessSync } from '@trimaran/runtime/platform/process-info'
 import { CliCluster, type CliClusterOptions, type Settings } from '../../support/cli-cluster.ts'
 import { findListener } from '../../support/proc.ts'
 import {
@@ -66,6 +68,13 @@ export class TrimaranCluster extends CliCluster implements Cluster {
       total += Number(value)
     }
     return total
+  }
+
+  /** `stop` deletes the logs, which are the only evidence of a crash. */
+  logsOfExitedNodes(): string[] {
+    return this.nodeIds
+      .filter(nodeId => inspectProcessSync(this.pid(nodeId)) === null)
+      .map(nodeId => `node ${nodeId} has exited:\n${lastLogLines(this.directory, nodeId, 60)}`)
   }
 
   restart(nodeId: number): Promise<void> {

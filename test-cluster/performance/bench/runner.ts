@@ -113,7 +113,9 @@ export async function runWorkload(
   } catch (error) {
     run.result.error = String(error)
     options.log(`  failed: ${run.result.error}`)
-    await testbed.stopAll().catch(cause => options.log(`  cleanup failed: ${String(cause)}`))
+    await Promise.try(() => testbed.logsOfExitedNodes().forEach(log => options.log(log)))
+      .finally(() => testbed.stopAll())
+      .catch(cause => options.log(`  cleanup failed: ${String(cause)}`))
   }
   run.result.seconds = Math.round((performance.now() - startMs) / 1000)
   options.log(`  ${run.result.seconds} s`)

@@ -158,6 +158,12 @@ export class Testbed {
     return [...this.#clusters.values(), this.#pinned].flatMap(servers => servers?.pids ?? [])
   }
 
+  logsOfExitedNodes(): string[] {
+    return [...this.#clusters.values()].flatMap(cluster =>
+      cluster instanceof TrimaranCluster ? cluster.logsOfExitedNodes() : [],
+    )
+  }
+
   backgroundCores(): Promise<number> {
     return measureBackgroundCores(this.#pids)
   }
