@@ -12,6 +12,7 @@ import type {
   PartitionName,
 } from '../types.ts'
 import type { LeaderSide } from './leader-side.ts'
+import type { LeaderState } from './leader-state.ts'
 import {
   type AppendedPart,
   OpenProduce,
@@ -193,12 +194,35 @@ export class Produces {
     return errorMessage ? { ...rejectedResult(errorCodes.KAFKA_STORAGE_ERROR), errorMessage } : null
   }
 
+  /** Rejects a valid batch for which the partition lacks disks or in-sync replicas. */
+  #checkCapacity(
+    partition: Partition,
+    leading: LeaderState,
+    part: AppendPartition | MirrorAppend,
+    produce: OpenProduce,
+  ): AppendResult | null {
+    const { acks, holdsRequestMemory } = produce.options
+    const diskFull = this.#context.fullDisks.checkAppend(partition, part)
+    const isUnderMinIsr = acks === -1 && !leading.hasEnoughReplicas
+    if (diskFull || isUnderMinIsr)
+      this.#rejectedWrites.record(partition, diskFull?.brokerId ?? null)
+    if (diskFull)
+      return { ...rejectedResult(diskFull.errorCode), errorMessage: diskFull.errorMessage }
+    if (isUnderMinIsr) return rejectedResult(errorCodes.NOT_ENOUGH_REPLICAS)
+    if (holdsRequestMemory && this.#directoryQuotas?.rejects(partition))
+      return {
+        ...rejectedResult(this.#context.storageErrors.codeForFullDisk()),
+        errorMessage: 'The log directory does not respond.',
+      }
+    return null
+  }
+
   #appendBatch(
     partition: Partition | undefined,
     part: AppendPartition | MirrorAppend,
     produce: OpenProduce,
   ): AppendResult {
-    const { acks, holdsRequestMemory } = produce.options
+    const { acks } = produce.options
     const { table, clock, metrics } = this.#context
     if (!partition) {
       return rejectedResult(
@@ -220,18 +244,8 @@ export class Produces {
     }
     const rejection = 'write' in part ? null : this.#checkProduce(partition, part)
     if (rejection !== null) return rejection
-    const diskFull = this.#context.fullDisks.checkAppend(partition, part)
-    const isUnderMinIsr = acks === -1 && !leading.hasEnoughReplicas
-    if (diskFull || isUnderMinIsr)
-      this.#rejectedWrites.record(partition, diskFull?.brokerId ?? null)
-    if (diskFull)
-      return { ...rejectedResult(diskFull.errorCode), errorMessage: diskFull.errorMessage }
-    if (isUnderMinIsr) return rejectedResult(errorCodes.NOT_ENOUGH_REPLICAS)
-    if (holdsRequestMemory && this.#directoryQuotas?.rejects(partition))
-      return {
-        ...rejectedResult(this.#context.storageErrors.codeForFullDisk()),
-        errorMessage: 'The log directory does not respond.',
-      }
+    const unavailable = this.#checkCapacity(partition, leading, part, produce)
+    if (unavailable !== null) return unavailable
     const endBefore = log.logEndOffset
     // A small produce has only just begun when it appends its first batch.
     const isFirst = produce.count === 0 && produce.window === null
