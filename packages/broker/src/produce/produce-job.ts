@@ -142,7 +142,7 @@ export class ProduceJob implements SlicedJob {
   /** Any batch, all of which are views of the request's frame. Null once that is freed. */
   frame: Uint8Array | null = null
   recordBytes = 0
-  /** Set once the records no longer count as request memory. Call it before responding. */
+  /** This is set once the records are released from request memory. Call it before responding. */
   reclaimMemory: (() => void) | undefined = undefined
 
   hints: LeaderHints | null = null

@@ -7,7 +7,7 @@ import type { AppendRequest, AppendResult } from '../types.ts'
 import type { WriteWindow } from './write-window.ts'
 
 export interface ProduceOptions extends Omit<AppendRequest, 'partitions'> {
-  /** Called if a delayed produce has been written, so that its batches are no longer in memory. */
+  /** This is called when the batches of a delayed produce are written and have left memory. */
   onWritten?(): void
 }
 
