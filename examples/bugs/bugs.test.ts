@@ -7,17 +7,4 @@ const name = process.env['APP'] ?? 'billing'
 const body = versions[name]
 if (body === undefined) throw new Error(`APP must be one of ${Object.keys(versions).join(', ')}`)
 
-// These applications run in the test's process, and have no database server.
-test.underFaults(
-  name,
-  {
-    except: [
-      'scale-out',
-      'dependency-outage',
-      'produce-outage',
-      'rolling-restart',
-      'transaction-timeout',
-    ],
-  },
-  body,
-)
+test.underFaults(name, body)

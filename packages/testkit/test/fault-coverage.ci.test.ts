@@ -13,13 +13,14 @@ let effects: string[]
 
 beforeAll(async () => void (cluster = await startCluster({ nodes: 1 })))
 afterAll(() => cluster.stop())
-beforeEach(async () => {
+async function setUp(): Promise<void> {
   await cluster.reset()
   cluster.waitMs = 15_000
   effects = []
   await cluster.createTopic({ name: 'orders', records: [{ value: 'a' }] })
   await cluster.createTopic({ name: 'invoices', partitions: 2 })
-})
+}
+beforeEach(setUp)
 
 const send = (partition: number, value: string) =>
   clientOf(cluster, 1).produce('invoices', partition, value)
@@ -32,8 +33,12 @@ async function consume(groupId: string, topic = 'orders') {
   return consumer
 }
 
-const runUnder = (fault: string, body: (fixtures) => unknown): Promise<void> =>
-  faultTests(['a', { faults: [fault] }, body], {}, String)[1].run(cluster)
+async function runUnder(fault: string, body: (fixtures) => unknown): Promise<void> {
+  const tests = faultTests(['a', { faults: [fault], repeat: false }, body], {}, String)
+  await tests[0].run(cluster)
+  await setUp()
+  await tests[1].run(cluster)
+}
 
 test('a produce request to another partition is not taken for the retry', async () => {
   cluster.faults.inject('lost-produce-response')
@@ -76,9 +81,9 @@ test('an eviction that removes no member has not fired', async () => {
 })
 
 test('an assertion waits for the restart, after which the input may be read again', async () => {
-  let starts = 0
-  const start = () => sleep(starts * backoffMs).then(() => consume(`billing-${starts++}`))
   const running = runUnder('crash-after-commit', async ({ run }) => {
+    let starts = 0
+    const start = () => sleep(starts * backoffMs).then(() => consume(`billing-${starts++}`))
     await run({ start, stop: consumer => consumer.disconnect() })
     await cluster.assert.exactlyOnce(effects, ['a'])
   })
@@ -86,9 +91,10 @@ test('an assertion waits for the restart, after which the input may be read agai
 })
 
 test('a test that ends while its application is down does not pass', async () => {
-  const running = runUnder('crash-before-commit', async ({ run }) => {
+  const running = runUnder('crash-before-commit', async ({ run, fault }) => {
     const stop = consumer => sleep(backoffMs).then(() => consumer.disconnect())
     await run({ start: () => consume('billing'), stop })
+    if (fault === null) return cluster.until.consumed('billing')
     while (cluster.faults.status().state === 'armed') await sleep(5)
     expect(effects).toEqual(['a'])
   })

@@ -106,25 +106,15 @@ describe.concurrent('a fault', { timeout: 120_000 }, () => {
     },
   )
 
-  test('only warns if the missing records may be in a dead-letter topic', async ({ expect }) => {
+  test('names the topic that may have the missing records as dead letters', async ({ expect }) => {
     const deadLettering = async fixtures => {
       await fixtures.cluster.createTopic({ name: 'orders-dlq' })
       await httpSink((call, deadLetter) => call().catch(deadLetter))(fixtures)
     }
     expect(await sweep('dependency-outage', deadLettering, { outageMs: 500 })).toMatchObject({
-      outcome: 'warned',
-      message: expect.stringContaining('dead-letter'),
+      outcome: 'failed',
+      message: expect.stringMatching(/also wrote to orders-dlq.*set outageMs/),
     })
-  })
-
-  test('fails if a further topic has fewer records than are missing', async ({ expect }) => {
-    const alertingOnce = async fixtures => {
-      let alerting
-      await fixtures.cluster.createTopic({ name: 'orders-dlq' })
-      await httpSink((call, alert) => call().catch(() => (alerting ??= alert())))(fixtures)
-    }
-    const { error } = await sweep('dependency-outage', alertingOnce, options)
-    expect(error.message).toMatch(/Missing \(2\)/)
   })
 
   test('retries a failed setup of a command once', async ({ expect }) => {

@@ -55,7 +55,7 @@ test.for([
 })
 
 test('a scope that the test uses is accepted', async () => {
-  const scope = { topics: ['orders'], group: 'billing', clientId: 'test' }
+  const scope = { topics: ['orders'], group: 'billing', clientId: 'test', repeat: false }
   await expect(testsOf(scope, () => consume())[0].run(cluster)).resolves.toBeUndefined()
 })
 
@@ -68,7 +68,8 @@ test('a failure names a pending start', async () => {
 })
 
 test('the advice for a selected fault that never fires is to deselect it', async () => {
-  const [, eviction] = testsOf({ faults: ['eviction'] }, () => {})
+  const [baseline, eviction] = testsOf({ faults: ['eviction'], repeat: false }, () => {})
+  await baseline.run(cluster)
   await expect(eviction.run(cluster)).rejects.toThrow('remove it from the option faults')
 })
 

@@ -2,32 +2,39 @@ import { Kafka } from 'kafkajs'
 import { expect, test } from 'vitest'
 import { orders, startService, stop, sweep } from './support/sweeps.ts'
 
-/** It differs from a sink with a lost buffer only in that its queue outlives an instance. */
-async function queueingSink({ cluster, run }) {
-  await cluster.createTopic({ name: 'orders', records: [orders[0]] })
-  const [queue, table] = [[], []]
-  const drain = () => table.push(...queue.splice(0))
-  const start = async () => {
-    const timer = setInterval(drain, 400)
-    const eachMessage = async ({ message }) => {
-      queue.push(String(message.key))
-      timer.refresh()
+/** The queue of a durable sink outlives an instance. Both kinds drain theirs in `stop`. */
+const queueingSink =
+  (isDurable: boolean) =>
+  async ({ cluster, run }) => {
+    await cluster.createTopic({ name: 'orders', records: [orders[0]] })
+    const [stored, table] = [[], []]
+    const start = async () => {
+      const queue = isDurable ? stored : []
+      const drain = () => table.push(...queue.splice(0))
+      const timer = setInterval(drain, 400)
+      const eachMessage = async ({ message }) => {
+        queue.push(String(message.key))
+        timer.refresh()
+      }
+      const stopService = await startService(cluster, () => ({ eachMessage }))
+      return () => {
+        clearInterval(timer)
+        return stopService().then(drain)
+      }
     }
-    const stopService = await startService(cluster, () => ({ eachMessage }))
-    return () => {
-      clearInterval(timer)
-      return stopService().then(drain)
-    }
+    await run({ start, stop })
+    await cluster.assert.atLeastOnce(table, ['o1'], { timeoutMs: 4000 })
   }
-  await run({ start, stop })
-  await cluster.assert.atLeastOnce(table, ['o1'], { timeoutMs: 4000 })
-}
 
 test('crash-in-flight does not fail an in-process durable queue', { timeout: 60_000 }, async () => {
-  expect(await sweep('crash-in-flight', queueingSink)).toMatchObject({
-    outcome: 'warned',
-    message: expect.stringContaining('durable storage'),
+  expect(await sweep('crash-in-flight', queueingSink(true))).toMatchObject({
+    outcome: 'passed',
   })
+})
+
+test('crash-in-flight fails the same queue in memory', { timeout: 60_000 }, async () => {
+  const { error } = await sweep('crash-in-flight', queueingSink(false))
+  expect(error.message).toMatch(/Missing.*test it with run\({ command }\)/s)
 })
 
 test('a fault is not blamed for state that an earlier run left', { timeout: 60_000 }, async () => {

@@ -18,10 +18,7 @@ async function retryFor(durationMs: number, call: () => Promise<unknown>): Promi
 
 /** Like a connection pool, it waits for its database. It then drops the record, or throws. */
 const pooledSink =
-  (
-    waitMs: number,
-    { rethrows = false, deadLetters = false, audits = false, timeoutMs = undefined } = {},
-  ) =>
+  (waitMs: number, { rethrows = false, deadLetters = false, timeoutMs = undefined } = {}) =>
   async ({ cluster, run, dependencies }) => {
     const rows = []
     await using server = createServer((request, response) => {
@@ -32,9 +29,7 @@ const pooledSink =
     const { address } = await dependencies.proxy(`127.0.0.1:${server.address().port}`, 'DB')
     await cluster.createTopic({ name: 'orders', records: [order] })
     const handle = async (send, key) => {
-      if (audits) await send('audit', order)
       await retryFor(waitMs, () => fetch(`http://${address}/${key}`))
-      if (audits && rows.length === 0) await send('audit', order)
       if (deadLetters && rows.length === 0) await send('orders-dlq', { key, value: key })
       if (rethrows && rows.length === 0) throw new Error('no connection')
     }
@@ -88,20 +83,19 @@ describe.concurrent('a fault', { timeout: 180_000 }, () => {
     expect(message).toMatch(/Missing \(1\).*offsets were committed with a write pending/s)
   })
 
-  test('is untested if no commit comes, which strict rejects', async ({ expect }) => {
+  test('is untested if no commit comes, which fails its test', async ({ expect }) => {
     const [body, options] = [timerRelay(Infinity), { evidenceTimeoutMs: 1000 }]
     const [before, inFlight] = await Promise.all([
       sweep('crash-before-commit', body, options),
       sweep('crash-in-flight', body, options),
-      expect(
-        runTest('redelivery', body, { ...options, strict: true }, () => {}),
-      ).rejects.toMatchObject({
+      expect(runTest('redelivery', body, options, () => {})).rejects.toMatchObject({
         name: 'UntestedFaultError',
+        message: expect.stringMatching(/\n {2}except: \['redelivery'\]$/),
       }),
     ])
     const message = expect.stringMatching(/no offsets in 1000 ms.*raise evidenceTimeoutMs/)
     expect(before).toMatchObject({ outcome: 'untested', message })
-    expect(inFlight).toMatchObject({ outcome: 'incomplete', message })
+    expect(inFlight).toMatchObject({ outcome: 'untested', message })
   })
 
   test('reports a loss without commits long before the timeout', async ({ expect }) => {
@@ -114,12 +108,8 @@ describe.concurrent('a fault', { timeout: 180_000 }, () => {
     })
   })
 
-  test('outlasts a pool, and does not take duplicates for dead letters', async ({ expect }) => {
-    const { message } = await sweep(
-      'dependency-outage',
-      pooledSink(14_000, { audits: true }),
-      first,
-    )
+  test('outlasts a pool', async ({ expect }) => {
+    const { message } = await sweep('dependency-outage', pooledSink(14_000), first)
     expect(message).toMatch(/Missing \(1\).*the outage continues until/s)
   })
 
@@ -128,36 +118,26 @@ describe.concurrent('a fault', { timeout: 180_000 }, () => {
     expect(result).toMatchObject({ outcome: 'passed', message: '' })
   })
 
-  test("is incomplete if the application only waits, despite a check's timeout", async ({
+  test("passes an application that retries forever, despite a check's timeout", async ({
     expect,
   }) => {
     const body = pooledSink(Infinity, { timeoutMs: 15_000 })
     expect(
       await sweep('dependency-outage', body, { ...first, evidenceTimeoutMs: 20_000 }),
     ).toMatchObject({
-      outcome: 'incomplete',
-      message: expect.stringMatching(/only waited.*evidenceTimeoutMs.*outageMs/),
+      outcome: 'passed',
+      message: expect.stringMatching(/did not exit or commit.*evidenceTimeoutMs/),
     })
   })
 
-  test('accepts dead letters after a long outage, even if it is requested', async ({ expect }) => {
-    const options = { ...first, faults: ['dependency-outage'] }
-    expect(
-      await sweep('dependency-outage', pooledSink(14_000, { deadLetters: true }), options),
-    ).toMatchObject({
-      outcome: 'incomplete',
-      message: expect.stringContaining('dead-letter'),
-    })
-  })
-
-  test('is incomplete if only a short first scenario can run', async ({ expect }) => {
-    const body = invoicing(cluster => startService(cluster, relaying))
-    expect(
-      await sweep('cluster-outage', body, { faults: ['cluster-outage'], repeat: false }),
-    ).toMatchObject({
-      outcome: 'incomplete',
-      message: expect.stringContaining('repeatable'),
-    })
+  test('fails for dead letters after a long outage, with advice that works', async ({ expect }) => {
+    const body = pooledSink(14_000, { deadLetters: true })
+    const [long, short] = await Promise.all([
+      sweep('dependency-outage', body, first),
+      sweep('dependency-outage', body, { ...first, outageMs: 2000 }),
+    ])
+    expect(long.error.message).toMatch(/Missing.*orders-dlq.*set outageMs/s)
+    expect(short).toMatchObject({ outcome: 'passed', message: '' })
   })
 
   test('lets a consumer commit the record that it dropped in a cluster outage', async ({
@@ -223,39 +203,28 @@ describe.concurrent('a fault', { timeout: 180_000 }, () => {
   })
 })
 
-describe.concurrent(
-  'a test that expects the fault at its first request',
-  { timeout: 60_000 },
-  () => {
-    const sending =
-      (check: 'own' | 'assert') =>
-      async ({ cluster, fault }) => {
-        await cluster.createTopic({ name: 'orders' })
-        const producer = cluster.connect(Kafka).producer()
-        await producer.connect()
-        const send = record => producer.send({ topic: 'orders', messages: [record] })
-        if (check === 'own' && fault !== null) await assert.rejects(send(order))
-        await send(order).catch(() => send(order))
-        for (const each of orders.slice(1)) await send(each).catch(() => {})
-        await cluster.assert.atLeastOnce('orders', orders, { timeoutMs: 1000 })
-      }
-    const fault = 'fatal-produce-error'
+describe.concurrent('a check that fails only in a later scenario', { timeout: 60_000 }, () => {
+  const sending =
+    (check: 'own' | 'assert') =>
+    async ({ cluster, fault }) => {
+      await cluster.createTopic({ name: 'orders' })
+      const producer = cluster.connect(Kafka).producer()
+      await producer.connect()
+      const send = record => producer.send({ topic: 'orders', messages: [record] })
+      if (check === 'own' && fault !== null) await assert.rejects(send(order))
+      await send(order).catch(() => send(order))
+      for (const each of orders.slice(1)) await send(each).catch(() => {})
+      await cluster.assert.atLeastOnce('orders', orders, { timeoutMs: 1000 })
+    }
+  const fault = 'fatal-produce-error'
 
-    test.for([
-      ['own', { faults: [fault] }, 'warned'],
-      ['own', {}, 'failed'],
-      ['assert', { faults: [fault] }, 'failed'],
-    ])(
-      'and fails later in its %s check with %j is %s',
-      async ([check, options, outcome], { expect }) => {
-        expect((await sweep(fault, sending(check), options)).scenarios).toMatchObject([
-          { outcome: 'passed' },
-          { outcome },
-        ])
-      },
-    )
-  },
-)
+  test.for(['own', 'assert'])('fails a requested fault (%s)', async (check, { expect }) => {
+    expect(await sweep(fault, sending(check), { faults: [fault] })).toMatchObject({
+      outcome: 'failed',
+      scenarios: [{ outcome: 'passed' }, { outcome: 'failed' }],
+    })
+  })
+})
 
 describe.concurrent('a scenario', { timeout: 60_000 }, () => {
   const body = invoicing(cluster => startService(cluster, relaying))
@@ -270,9 +239,12 @@ describe.concurrent('a scenario', { timeout: 60_000 }, () => {
     ])
   })
 
-  test('that does not exist fails, and lists the others', async ({ expect }) => {
-    await expect(
-      runTest('redelivery', body, { scenarios: ['redelivery/typo'] }, () => {}),
-    ).rejects.toThrow(name)
-  })
+  test.for(['scenarios', 'exceptScenarios'])(
+    'in %s that does not exist fails, and lists the others',
+    async (option, { expect }) => {
+      await expect(
+        runTest('redelivery', body, { [option]: ['redelivery/typo'] }, () => {}),
+      ).rejects.toThrow(name)
+    },
+  )
 })

@@ -115,7 +115,7 @@ describe.concurrent('the plan', { timeout: 120_000 }, () => {
       await run({ start: () => startService(cluster, () => ({ eachMessage })), stop })
       await cluster.assert.exactlyOnce(() => [...rows], keys)
     })
-    expect((await none.execute(cluster)).message).toContain('effects of the previous run')
+    await expect(none.run(cluster)).rejects.toThrow(/effects of the previous run.*repeat: false/s)
     rows.clear()
     await cluster.reset()
     expect((await redelivery.execute(cluster)).scenarios).toMatchObject([{ outcome: 'passed' }])
@@ -136,24 +136,12 @@ describe.concurrent('the plan', { timeout: 120_000 }, () => {
     await expect(tests['fatal-produce-error'].run(cluster)).rejects.toThrow('never fired')
   })
 
-  test.for([
-    ['warned', {}, false],
-    ['failed', { include: ['aborted-input'] }, false],
-    ['failed', {}, true],
-  ])(
-    'makes aborted-input %s with %o, transactions: %s',
-    async ([outcome, options, hasTransactions], { expect }) => {
-      const body = invoicing(async cluster => {
-        if (hasTransactions) {
-          const producer = cluster.connect(Kafka).producer({ transactionalId: 'billing' })
-          await (await producer.transaction()).abort()
-        }
-        return startService(cluster, relaying, { readUncommitted: true })
-      })
-      const message = expect.stringContaining('read_uncommitted')
-      expect(await sweep('aborted-input', body, options)).toMatchObject({ outcome, message })
-    },
-  )
+  test('fails read_uncommitted although the application has no transactions', async ({
+    expect,
+  }) => {
+    const body = invoicing(cluster => startService(cluster, relaying, { readUncommitted: true }))
+    expect((await sweep('aborted-input', body)).error.message).toContain('read_uncommitted')
+  })
 
   test('expects every group of a pipeline to return after a restart', async ({ expect }) => {
     const mailing = { groupId: 'mailing', topic: 'invoices' }

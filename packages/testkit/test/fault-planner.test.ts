@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import { faults, requireFault } from '../src/checker/faults/catalog.ts'
 import { findScenarios, forbiddenBy, planScenarios } from '../src/checker/plan/planner.ts'
 import { commitTimeoutMs } from '../src/checker/plan/timing.ts'
-import { skipped } from '../src/checker/sweep/verdict.ts'
+import { combine, describeExclusions, judge, skipped } from '../src/checker/sweep/verdict.ts'
 
 const group = {
   name: 'billing',
@@ -119,18 +119,53 @@ test.for([
   ['rolling-restart', { nodeCount: 1 }, 'untested', 'nodes'],
   ['rolling-restart', { nodeCount: 1, supervision: 'in-process' }, 'inapplicable', 'command'],
   ['crash-after-commit', { supervision: null }, 'untested', 'with run'],
+  ['graceful-restart', { ...calls, supervision: null }, 'inapplicable', 'with run'],
   ['eviction', calls, 'inapplicable', 'fetches no input'],
-  ['eviction', { ...calls, usesShareGroups: true }, 'untested', 'share group'],
-  ['rebalance', { groups: [{ ...group, protocol: 'consumer' }] }, 'untested', 'group.protocol'],
-  ['scale-out', { groups: [{ ...group, hasStandardAssignor: false }] }, 'untested', 'assignor'],
-  ['graceful-restart', { canStopGracefully: false }, 'untested', 'Windows'],
+  ['eviction', { ...calls, usesShareGroups: true }, 'inapplicable', 'share group'],
+  ['rebalance', { groups: [{ ...group, protocol: 'consumer' }] }, 'inapplicable', 'classic group'],
+  ['scale-out', { groups: [{ ...group, hasStandardAssignor: false }] }, 'inapplicable', 'assignor'],
+  ['graceful-restart', { canStopGracefully: false }, 'inapplicable', 'Windows'],
   ['dependency-outage', { dependencies: [] }, 'untested', 'Declare'],
   ['dependency-outage', { dependencies: [], asserts: 'topics' }, 'inapplicable', 'no declared'],
-  ['dependency-hang', { dependencies: [] }, 'inapplicable', 'no declared'],
+  ['dependency-hang', { dependencies: [] }, 'untested', 'Declare'],
   ['transaction-timeout', {}, 'inapplicable', 'no transactions'],
 ])('%s with %j is %s', ([name, options, outcome, text]) => {
   const message = expect.stringContaining(text)
-  expect(skipped(requireFault('', name), plan(name, options))).toEqual({ outcome, message })
+  expect(skipped(requireFault('', name), plan(name, options))).toMatchObject({ outcome, message })
+})
+
+const ran = { outcome: 'passed', missReason: null, remark: null, doubts: [] }
+const runs = {
+  ran,
+  missed: { ...ran, missReason: 'it was idle' },
+  unfired: { outcome: 'never-fired', message: 'It never fired.' },
+  doubtful: { ...ran, doubts: ['A retry may explain it.'] },
+}
+
+test.for([
+  ['eviction', 'ran ran', 'passed', undefined],
+  ['eviction', 'ran unfired', 'passed', undefined],
+  ['eviction', 'missed unfired', 'untested', ['eviction']],
+  ['eviction', 'ran doubtful', 'untested', ['eviction/1']],
+  ['cluster-outage', 'ran missed', 'untested', ['cluster-outage/1']],
+  ['worker-crash', 'missed missed', 'inapplicable', undefined],
+])('%s, whose scenarios %s, is %s', ([name, kinds, outcome, exclusions]) => {
+  const fault = requireFault('', name)
+  const awaitsReaction = name === 'cluster-outage' && { outageMsMax: 1 }
+  const results = kinds
+    .split(' ')
+    .map((kind, at) => judge(runs[kind], fault, { label: `${at}`, ...awaitsReaction }, relay))
+  const verdict = combine(fault, results, null)
+  expect([verdict.outcome, verdict.exclusions]).toEqual([outcome, exclusions])
+  expect(verdict.message === '').toBe(kinds === 'ran ran')
+})
+
+test.for([
+  ['spec', 'except: [backlog, eviction]\n  exceptScenarios: ["rebalance/group a, early"]'],
+  ['options', "except: ['backlog', 'eviction']\n  exceptScenarios: ['rebalance/group a, early']"],
+])('the exclusions for the %s keep the present ones', ([place, lines]) => {
+  const names = ['eviction', 'rebalance/group a, early']
+  expect(describeExclusions(names, { except: ['backlog'] }, place)).toContain(lines)
 })
 
 test('a commit timer is awaited for a whole interval, even if the records arrived late in it', () => {

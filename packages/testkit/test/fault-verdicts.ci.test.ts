@@ -47,6 +47,31 @@ test('a function that counts its assertions is called once', async () => {
   await testsOf(({ fault }) => expect(fault).toBeNull())[0].execute(cluster)
 })
 
+test('a function that cannot be repeated is untested, unless the test declares that', async () => {
+  await cluster.createTopic({ name: 'orders' })
+  await expect(testsOf(() => {})[0].run(cluster)).rejects.toThrow(/outside it.*repeat: false/s)
+  const [baseline, underFault] = testsOf(() => {}, { repeat: false })
+  await expect(underFault.run(cluster)).rejects.toThrow('Select "a without faults" too')
+  await baseline.run(cluster)
+  expect((await underFault.execute(cluster)).outcome).toBe('inapplicable')
+})
+
+test('a call of the test that fails during an outage fails it, and suggests send', async () => {
+  const body = async fixtures => {
+    const invoiced = invoicing(own => startService(own, relaying))(fixtures)
+    if (fixtures.fault === null) return invoiced
+    invoiced.catch(() => {})
+    await vi.waitUntil(() => fixtures.cluster.faults.status().state !== 'armed', {
+      interval: 1,
+      timeout: 20_000,
+    })
+    throw new Error('ECONNREFUSED')
+  }
+  expect((await sweep('cluster-outage', body)).error?.message).toMatch(
+    /ECONNREFUSED.*through send/s,
+  )
+})
+
 test('an included fault is not skipped', async () => {
   const included = testsOf(() => {}, { include: ['tombstone'] }).find(
     each => each.fault === 'tombstone',

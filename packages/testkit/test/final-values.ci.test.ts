@@ -113,21 +113,26 @@ const calls = `input:
 const withDeleted = '{ key: a, value: 4 }, { key: b, value: null }'
 
 test.each([
-  ['{ key: a, value: 4 }', '', totals('a', 1, 5, 4), null],
-  ['{ key: a, value: 4 }', '', totals('a', 4, 7), /Wrong final value/],
-  ['{ key: a, value: 4 }', '', totals('a', 4, 4), /Repeated/],
-  ['{ key: a, value: 4 }', '', totals('a', 4, 5, 4), /Repeated/],
-  ['{ key: a, value: 4 }', '', [...totals('a', 4), ...totals('z', null)], /Unexpected/],
-  [withDeleted, '', totals('a', 4), /Missing/],
-  [withDeleted, '', [...totals('a', 4), ...totals('b', 1, null)], null],
-  ['{ key: a }', '', totals('a', 4, 7), /Repeated/],
-  ['{ key: a, value: 4 }, { key: a, value: 7 }', '', totals('a', 4, 7), null],
-  ['{ key: a, value: 4 }', 'allowOthers: true', totals('a', 4, 7), null],
-])('exactly-once of [%s] %s in a compacted topic with %j', async (list, more, records, error) => {
+  ['{ key: a, value: 4 }', totals('a', 1, 5, 4), null],
+  ['{ key: a, value: 4 }', totals('a', 4, 7), /Wrong final value/],
+  ['{ key: a, value: 4 }', totals('a', 4, 4), /Repeated/],
+  ['{ key: a, value: 4 }', totals('a', 4, 5, 4), /Repeated/],
+  ['{ key: a, value: 4 }', [...totals('a', 4), ...totals('z', null)], /Unexpected/],
+  [withDeleted, totals('a', 4), /Missing/],
+  [withDeleted, [...totals('a', 4), ...totals('b', 1, null)], null],
+  ['{ key: a }', totals('a', 4, 7), /Repeated/],
+  ['{ key: a, value: 4 }, { key: a, value: 7 }', totals('a', 4, 7), null],
+])('exactly-once of [%s] in a compacted topic with %j', async (list, records, error) => {
   const topic = await topicWith(...records)
   const text = `topics: { ${topic}: { configs: { cleanup.policy: compact } } }
-expect: { topic: ${topic}, guarantee: exactly-once, timeoutMs: 200, records: [${list}], ${more} }`
+expect: { topic: ${topic}, guarantee: exactly-once, timeoutMs: 200, records: [${list}] }`
   expect(await check(text)).toMatch(error ?? /^passed$/)
+})
+
+test('allowOthers is rejected where it would accept a wrong total', () => {
+  const text = `topics: { totals: { configs: { cleanup.policy: compact } } }
+expect: { topic: totals, guarantee: exactly-once, allowOthers: true, records: { key: a, value: 4 } }`
+  expect(() => readSpec('spec.yaml', text)).toThrow('Use guarantee: final-values')
 })
 
 test.each([
@@ -205,7 +210,7 @@ const counting =
   }
 
 test.each([
-  ['its own key', 'a', /incomplete.*added record.*exceptScenarios/s],
+  ['its own key', 'a', /untested.*added record.*exceptScenarios: \['tombstone\//s],
   ['another key', 'b', /failed.*Wrong final value \(1\):.*key: 'b'/s],
 ])('an added record that is counted for %s', { timeout: 60_000 }, async (_, charged, result) => {
   const body = counting(({ send }) => {

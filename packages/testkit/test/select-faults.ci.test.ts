@@ -22,8 +22,8 @@ test('--all-faults leaves out only three input faults and the exceptions of the 
 })
 
 test('--all-faults requests a default fault only if the spec selects it', () => {
-  expect(selectFaults({}, all).requested).toContain('aborted-input')
-  expect(faultsOf({ faults: ['eviction'] }, all)).not.toContain('aborted-input')
+  expect(selectFaults({}, all).requested).toContain('crash-in-flight')
+  expect(faultsOf({ faults: ['eviction'] }, all)).not.toContain('crash-in-flight')
 })
 
 test('the suggested faults are exactly those that --all-faults adds', () => {

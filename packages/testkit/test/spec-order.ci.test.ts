@@ -50,6 +50,14 @@ test('keyless records among keyed ones may be in several partitions', () => {
   expect(problems(read(['key: a', ''], topic), output)).toBe('')
 })
 
+test('output whose keys are all distinct is an error, because it has no order to check', () => {
+  const output = [1, 2].map((id, offset) => {
+    const bytes = encodeRecord({ key: `k${id}`, value: { id } })
+    return toStored({ partition: 0, offset, timestamp: 0, bytes })
+  })
+  expect(() => problems(read([''], topic), output)).toThrow('checked no order')
+})
+
 test.each(['', 'key: a'])('the output of { %s } must stay in one partition', entry => {
   const storedIn = (...partitions: number[]) =>
     partitions.map((partition, offset) => {

@@ -33,20 +33,23 @@ test.for([
   [{ except: ['evict'] }, 'the faults are'],
   [{ faults: [] }, 'no fault is selected'],
   [{ clientID: 'a' }, "use 'clientId'"],
+  [{ strict: true }, 'strict is now the only behavior'],
 ])('underFaults rejects %o', ([options, text]) => {
   expect(() => faultTests(['a', options, () => {}], {}, String)).toThrow(text)
 })
 
-test('a fault fires only in its scope, and fails if the runner cannot skip it', async () => {
+test('a fault fires only in its scope', async () => {
   await using cluster = await startCluster({ nodes: 1 })
   const send = async (): Promise<void> => {
-    await cluster.createTopic({ name: 'orders' })
+    for (const name of ['orders', 'other']) await cluster.createTopic({ name })
+    await cluster.connect(Kafka, { clientId: 'other' }).admin().listTopics()
     const producer = cluster.connect(Kafka).producer()
     await producer.connect()
     await producer.send({ topic: 'orders', messages: [{ value: 'a' }] })
   }
   for (const scope of [{ topics: ['other'] }, { clientId: 'other' }]) {
-    const [, lostResponse] = faultTests(['a', scope, send], {}, String)
+    const options = { ...scope, faults: ['lost-produce-response'] }
+    const [, lostResponse] = faultTests(['a', options, send], {}, String)
     await expect(lostResponse.run(cluster)).rejects.toThrow('never fired')
     await cluster.reset()
   }
@@ -71,7 +74,7 @@ test('a consumer that ends under a fault fails the test, although its output is 
 const program = `
   import { Kafka } from 'kafkajs'
   import { testWith } from 'trimaran/node-test'
-  const except = ['fatal-produce-error']
+  const except = ['fatal-produce-error', 'slow-failover', 'bootstrap-node-down']
   testWith({ nodes: 1 }).underFaults('send (one)', { except }, async ({ cluster }) => {
     await cluster.createTopic({ name: 'orders' })
     const producer = cluster.connect(Kafka).producer()
@@ -86,7 +89,7 @@ test('node:test reports the fault, the records, a timeline and the command to re
     ['--input-type=module-typescript', '--test-reporter=tap', '-e', program],
     { cwd: import.meta.dirname, timeout: 55_000 },
   ).catch(error => error)
-  expect(stdout).toMatch(/^# pass 4\n# fail 1\n# cancelled 0\n# skipped 15/m)
+  expect(stdout).toMatch(/^# pass 4\n# fail 1\n# cancelled 0\n# skipped 13/m)
   expect(stdout).toMatch(
     /{ value: 'a' }, 2 times.*Fault lost-produce-response: .*ms {2}produce orders-0, from test to node 1: connection closed/s,
   )

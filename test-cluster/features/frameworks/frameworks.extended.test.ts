@@ -36,10 +36,9 @@ for (const framework of frameworks) {
 
     test(`passes the default faults on ${framework.version}`, async () => {
       const output = await runExpecting(0, framework.version, ['--jobs', jobs])
-      // A fault that did not run also exits with 0. An outage is incomplete if the application
-      // retries until it ends, as the Spring application does.
+      // A fault that does not apply also exits with 0.
       for (const fault of ['crash-before-commit', ...fixed.map(bug => bug.fault)])
-        expect(output).toMatch(new RegExp(`(passed|incomplete) +${fault} `))
+        expect(output).toMatch(new RegExp(`passed +${fault} `))
     })
   })
 }

@@ -7,7 +7,7 @@ import { readSpec, SpecSweep } from '@trimaran/testkit/runners/command/spec-swee
 const program = join(import.meta.dirname, 'rebalancing-sink.ts')
 
 test.for([
-  ['once', 'warned'],
+  ['once', 'passed'],
   ['again alone', 'failed'],
 ])(
   'an error under overload that occurs %s is %s',

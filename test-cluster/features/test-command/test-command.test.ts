@@ -127,29 +127,34 @@ describe.concurrent('trimaran test', { timeout: 180_000 }, () => {
       'eviction',
       ...service('api', 'correct'),
     )
-    expect(stdout).toContain('Inconclusive')
-    expect(code).toBe(1)
+    expect(stdout).toContain('no selected fault applies')
+    expect(code).toBe(5)
   })
 
-  test('an untested fault is named, and fails with --strict', async () => {
-    const spec = variant('api', text =>
-      text.replace(/count: \d+/, 'records: [{ value: { id: 1 } }]'),
-    )
-    const junit = join(scratch, 'strict.xml')
-    const args = [
-      '--fault',
-      'backlog',
-      '--fault',
-      'retriable-produce-error',
-      ...service('api', 'correct'),
-    ]
-    const lenient = await run(spec, ...args)
-    expect(lenient.stdout).toMatch(
-      /with a count.*Passed, but not fully tested. Untested: backlog\./s,
-    )
-    expect(lenient.code).toBe(0)
-    expect((await run(spec, '--strict', '--junit', junit, ...args)).code).toBe(5)
+  test('an untested fault fails, and its except line accepts the gap', async () => {
+    const edit = (text: string) =>
+      `${text.replace(/count: \d+/, 'records: [{ value: { id: 1 } }]')}faults: [backlog, retriable-produce-error]\n`
+    const junit = join(scratch, 'untested.xml')
+    const args = service('api', 'correct')
+    const { code, stdout } = await run(variant('api', edit), '--junit', junit, ...args)
+    expect(stdout).toMatch(/with a count.*Untested: backlog\./s)
+    expect(code).toBe(5)
     expect(readFileSync(junit, 'utf8')).toContain('failures="0" errors="1"')
+    const line = stdout.trim().split('\n').at(-1).trim()
+    expect(line).toBe('except: [backlog]')
+    const accepted = variant('api', text => edit(text) + line)
+    expect((await run(accepted, ...args)).code).toBe(0)
+  })
+
+  test.for([
+    ['flag', '', ['--strict']],
+    ['key', 'strict: true', []],
+  ] as const)('the %s strict is rejected as the only behavior', async ([, more, flags]) => {
+    const spec = variant('api', text => text + more)
+    expect(await run(spec, ...flags, '--', 'node')).toMatchObject({
+      code: 2,
+      stderr: expect.stringContaining('strict is now the only behavior'),
+    })
   })
 
   test("a failure's advice excludes only its scenario", async () => {

@@ -13,7 +13,6 @@ import { interruptedVerdict, verdictOf } from '../spec-test/sweep-verdict.ts'
 interface Options {
   readonly fault: readonly string[]
   readonly scenario: readonly string[]
-  readonly strict?: boolean
   readonly allFaults?: boolean
   readonly bail?: boolean
   readonly junit?: string
@@ -56,13 +55,11 @@ async function runSweep(
     scenario: scenarios,
     allFaults: runsAll = false,
     bail = false,
-    strict,
     junit,
     jobs,
   }: Options,
 ): Promise<void> {
   const spec = readSpec(file, readText(file))
-  const isStrict = strict ?? spec.options.strict ?? false
   const interrupt = new AbortController()
   const screen = new SweepScreen(process.stdout)
   const sweep = new SpecSweep(spec, {
@@ -80,10 +77,12 @@ async function runSweep(
   onInterrupt(() => interrupt.abort())
   screen.start(spec.name, sweep.testCount)
   const reports = await sweep.run().finally(() => screen.stop())
-  const verdict = interrupt.signal.aborted ? interruptedVerdict : verdictOf(reports, isStrict)
+  const verdict = interrupt.signal.aborted
+    ? interruptedVerdict
+    : verdictOf(reports, spec.options, only.length > 0)
   screen.printSummary(reports, verdict.text)
   if (verdict.exitCode === exitCodes.done) screen.printSuggestion(sweep.suggestedFaults)
-  if (junit !== undefined) writeFileSync(junit, formatJunit(spec.name, reports, isStrict))
+  if (junit !== undefined) writeFileSync(junit, formatJunit(spec.name, reports))
   // An abandoned scenario may still be waiting for its timeout.
   await writeStdout('')
   process.exit(verdict.exitCode)

@@ -81,7 +81,9 @@ const commandCandidate = (command: Command): Candidate => ({
 })
 
 const listFlagCandidates = (options: readonly Option[], { parent }: Command): Candidate[] => [
-  ...options.map(({ long = '', description }) => ({ word: long, description })),
+  ...options
+    .filter(({ hidden }) => !hidden)
+    .map(({ long = '', description }) => ({ word: long, description })),
   { word: '--help', description: 'show options and examples' },
   ...(parent === null ? [{ word: '--version', description: 'show the version' }] : []),
 ]

@@ -1,4 +1,22 @@
-import { defineCommand, repeatable, wholeNumber, withDefault } from './define-command.ts'
+import { UsageError } from '@trimaran/common/tool'
+import {
+  defineCommand,
+  type OptionSpec,
+  repeatable,
+  wholeNumber,
+  withDefault,
+} from './define-command.ts'
+
+/** Without this, a user would take "unknown option" to mean that no run is strict. */
+const removedStrict: OptionSpec<never> = {
+  help: '',
+  configure: option =>
+    option.hideHelp().argParser(() => {
+      throw new UsageError(
+        '--strict is now the only behavior. Remove it, and list accepted gaps in the spec, in except.',
+      )
+    }),
+}
 
 export const test = defineCommand('test', {
   description: 'run an application in any language under faults, and check its delivery guarantees',
@@ -10,7 +28,7 @@ export const test = defineCommand('test', {
   options: {
     '--fault <name>': repeatable('run only this fault, after the run without faults'),
     '--scenario <name>': repeatable('run only this scenario, by the name that its failure prints'),
-    '--strict': 'fail if a default fault is untested or incomplete',
+    '--strict': removedStrict,
     '--all-faults': 'add the opt-in faults, except those that the spec must include',
     '--bail': 'stop at the first failure',
     '--junit <file>': 'write a JUnit XML report',
@@ -24,7 +42,7 @@ export const test = defineCommand('test', {
   input: { topic: orders, count: 10 }
   expect: { topic: invoices, guarantee: at-least-once }
 
-Exit codes: 0 passed, 1 failed without faults or inconclusive, 2 invalid spec,
-3 a command does not work, 4 failed under a fault, 5 untested faults with --strict.`,
+Exit codes: 0 passed, 1 failed without faults, 2 invalid spec,
+3 a command does not work, 4 failed under a fault, 5 a fault applies but is untested.`,
   load: async () => (await import('../commands/test.ts')).runTest,
 })

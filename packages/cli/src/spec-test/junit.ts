@@ -1,16 +1,13 @@
 /** Writes one test case for each fault, so that the names are the same in every run. */
 import { printableLines } from '@trimaran/common/printable'
 import type { TestReport } from '@trimaran/testkit/runners/command/spec-sweep'
-import { isSetupFailure, isUntested, testName } from './sweep-verdict.ts'
+import { isSetupFailure, testName } from './sweep-verdict.ts'
 
 const elements = {
   passed: null,
-  warned: 'system-err',
-  incomplete: 'system-err',
-  untested: 'skipped',
+  untested: 'error',
   inapplicable: 'skipped',
   'not-run': 'skipped',
-  'never-fired': 'error',
   failed: 'failure',
 } as const
 
@@ -27,13 +24,13 @@ const attributes = (values: Readonly<Record<string, string | number>>): string =
 
 const seconds = (durationMs: number): string => (durationMs / 1000).toFixed(3)
 
-const elementOf = (report: TestReport, isStrict: boolean): string | null =>
-  isSetupFailure(report) || (isStrict && isUntested(report)) ? 'error' : elements[report.outcome]
+const elementOf = (report: TestReport): string | null =>
+  isSetupFailure(report) ? 'error' : elements[report.outcome]
 
-function formatTestCase(classname: string, report: TestReport, isStrict: boolean): string[] {
+function formatTestCase(classname: string, report: TestReport): string[] {
   const { fault, message, durationMs, scenarios } = report
-  const element = elementOf(report, isStrict)
-  const summary = element === 'system-err' ? {} : { message: message.split('\n', 1).join() }
+  const element = elementOf(report)
+  const summary = { message: message.split('\n', 1).join() }
   const log = [
     ...scenarios.map(({ scenario, outcome }) => `${outcome}: ${scenario}`),
     ...(element === null && message !== '' ? [message] : []),
@@ -48,13 +45,9 @@ function formatTestCase(classname: string, report: TestReport, isStrict: boolean
   ]
 }
 
-export function formatJunit(
-  name: string,
-  reports: readonly TestReport[],
-  isStrict: boolean,
-): string {
+export function formatJunit(name: string, reports: readonly TestReport[]): string {
   const count = (element: string): number =>
-    reports.filter(each => elementOf(each, isStrict) === element).length
+    reports.filter(each => elementOf(each) === element).length
   const totals = {
     name,
     tests: reports.length,
@@ -66,7 +59,7 @@ export function formatJunit(
     '<?xml version="1.0" encoding="UTF-8"?>',
     `<testsuites${attributes(totals)}>`,
     `  <testsuite${attributes({ ...totals, skipped: count('skipped') })}>`,
-    ...reports.flatMap(report => formatTestCase(name, report, isStrict)),
+    ...reports.flatMap(report => formatTestCase(name, report)),
     '  </testsuite>',
     '</testsuites>\n',
   ].join('\n')
@@ -74,8 +67,4 @@ export function formatJunit(
 
 /** The report of a run that could not start, as with an invalid spec. */
 export const formatJunitError = (name: string, { message }: Error): string =>
-  formatJunit(
-    name,
-    [{ fault: null, outcome: 'never-fired', message, scenarios: [], durationMs: 0 }],
-    false,
-  )
+  formatJunit(name, [{ fault: null, outcome: 'untested', message, scenarios: [], durationMs: 0 }])

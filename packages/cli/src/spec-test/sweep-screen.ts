@@ -2,19 +2,16 @@
 import { printable } from '@trimaran/common/printable'
 import { formatCount } from '@trimaran/common/tool'
 import { formatDuration } from '@trimaran/common/duration'
-import { bold, dim, green, red, sanitize, yellow } from '@trimaran/terminal/output'
+import { bold, dim, green, red, sanitize } from '@trimaran/terminal/output'
 import type { TestReport } from '@trimaran/testkit/runners/command/spec-sweep'
 import { type Output, StatusLine } from '../status-line.ts'
 import { testName } from './sweep-verdict.ts'
 
 const colours = {
   passed: green,
-  warned: yellow,
-  incomplete: yellow,
-  untested: yellow,
+  untested: red,
   inapplicable: dim,
   'not-run': dim,
-  'never-fired': yellow,
   failed: red,
 }
 const statusIntervalMs = { terminal: 250, log: 10_000 }
@@ -58,7 +55,9 @@ export class SweepScreen {
     const label = colours[outcome](formatOutcome(outcome).padEnd(12))
     const heading = `${position}  ${label}  ${testName(fault)}`
     if (outcome === 'inapplicable')
-      return this.#print(`${heading} ${dim(`(${message.replace(/^.*?, because |\.$/g, '')})`)}`)
+      return this.#print(
+        `${heading} ${dim(`(${message.replace(/^.*?, because |\.($|\n.*)/gs, '')})`)}`,
+      )
     const count = fault === null ? '' : `${formatCount(scenarios.length, 'scenario')}, `
     const hasRun = fault === null || scenarios.length > 0
     this.#print(hasRun ? `${heading} ${dim(`(${count}${formatDuration(durationMs)})`)}` : heading)

@@ -1,5 +1,5 @@
 import { exitCodes } from '@trimaran/common/tool'
-import type { TestReport } from '@trimaran/testkit/runners/command/spec-sweep'
+import { describeExclusions, type TestReport } from '@trimaran/testkit/runners/command/spec-sweep'
 
 interface Verdict {
   readonly exitCode: number
@@ -17,14 +17,13 @@ export const isSetupFailure = ({ fault, error }: TestReport): boolean =>
   error?.name === 'StaleEffectsError' ||
   (fault === null && (error?.name === 'CommandError' || error?.name === 'HelperError'))
 
-export const isUntested = ({ outcome }: TestReport): boolean =>
-  outcome === 'untested' || outcome === 'incomplete'
-
-export function verdictOf(reports: readonly TestReport[], isStrict: boolean): Verdict {
-  const faultsWith = (...outcomes: readonly TestReport['outcome'][]): string =>
-    reports
-      .flatMap(({ fault, outcome }) => (outcomes.includes(outcome) ? (fault ?? []) : []))
-      .join(', ')
+export function verdictOf(
+  reports: readonly TestReport[],
+  options: Parameters<typeof describeExclusions>[1],
+  hasFaultFlag: boolean,
+): Verdict {
+  const faultsWith = (outcome: TestReport['outcome']): string =>
+    reports.flatMap(each => (each.outcome === outcome ? testName(each.fault) : [])).join(', ')
   if (reports.some(({ error }) => error?.name === 'StaleEffectsError'))
     return { exitCode: exitCodes.unreachable, text: 'State is not reset between scenarios.' }
   if (reports.some(isSetupFailure))
@@ -39,27 +38,14 @@ export function verdictOf(reports: readonly TestReport[], isStrict: boolean): Ve
     }
   const failed = faultsWith('failed')
   if (failed !== '') return { exitCode: exitCodes.partialFailure, text: `Failed under ${failed}.` }
-  const neverFired = faultsWith('never-fired')
-  if (neverFired !== '')
-    return {
-      exitCode: exitCodes.failed,
-      text: `Inconclusive: ${neverFired} never fired. See above, or use except in the spec.`,
-    }
-  const gaps = [
-    ['Untested', faultsWith('untested')],
-    ['Incomplete', faultsWith('incomplete')],
-  ]
-    .flatMap(([label, names]) => (names === '' ? [] : `${label}: ${names}.`))
-    .join(' ')
-  const advice = `${gaps} Each result above names the setting to change.`
-  if (isStrict && gaps !== '')
-    return { exitCode: untestedExitCode, text: `Not fully tested. ${advice}` }
-  if (faultsWith('passed', 'warned', 'incomplete') === '')
-    return {
-      exitCode: exitCodes.failed,
-      text: gaps === '' ? 'Inconclusive: no selected fault applies.' : `Inconclusive. ${advice}`,
-    }
-  if (gaps !== '')
-    return { exitCode: exitCodes.done, text: `Passed, but not fully tested. ${advice}` }
-  return { exitCode: exitCodes.done, text: 'Passed.' }
+  if (hasFaultFlag && reports.every(each => each.fault === null || each.outcome === 'inapplicable'))
+    return { exitCode: untestedExitCode, text: 'Nothing was tested: no selected fault applies.' }
+  const untested = faultsWith('untested')
+  if (untested === '') return { exitCode: exitCodes.done, text: 'Passed.' }
+  const exclusions = reports.flatMap(each => each.exclusions ?? [])
+  const advice = exclusions.length > 0 ? ` ${describeExclusions(exclusions, options, 'spec')}` : ''
+  return {
+    exitCode: untestedExitCode,
+    text: `Untested: ${untested}. Each result above says what to change.${advice}`,
+  }
 }

@@ -165,11 +165,7 @@ export interface Progress {
   readonly missReason: string | null
   /** The time by which an outage has outlasted its usual duration, awaiting a reaction. */
   readonly prolongedMs: number
-  /** The duration of an outage to which the application never reacted, or null. */
-  readonly gapMs: number | null
   readonly remark: string | null
-  /** True if the fault's problem is a setting of the application. */
-  readonly isMisconfigured: boolean
   /** True from a restart until the new instance has sent a request. */
   readonly isRestarting: boolean
   /** Null while the application has a reason to be late. */

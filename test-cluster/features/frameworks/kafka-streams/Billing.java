@@ -8,7 +8,7 @@ public final class Billing {
   public static void main(String[] args) {
     var builder = new StreamsBuilder();
     builder.<String, String>stream("orders").mapValues(Billing::invoice).to("invoices");
-    Service.run(builder, Map.of("application.id", "billing"));
+    Service.run(builder, Map.of("application.id", "billing", "isolation.level", "read_committed"));
   }
 
   private static String invoice(String order) {

@@ -12,5 +12,3 @@ expect:
     - { key: customer-a, value: 4 }
     - { key: customer-b, value: 3 }
     - { key: customer-c, value: 3 }
-# The fault cannot add a member to a group that uses the assignor of Kafka Streams.
-except: [scale-out]

@@ -37,6 +37,7 @@ func main() {
 
 	consumer := kafka.DefaultSaramaSubscriberConfig()
 	consumer.Consumer.Offsets.Initial = sarama.OffsetOldest
+	consumer.Consumer.IsolationLevel = sarama.ReadCommitted
 	subscriber := must(kafka.NewSubscriber(kafka.SubscriberConfig{
 		Brokers:               brokers,
 		ConsumerGroup:         "billing",

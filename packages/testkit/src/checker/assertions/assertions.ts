@@ -110,12 +110,9 @@ async function awaitCommits(cluster: TestCluster, leftMs: number): Promise<void>
 function reportDoubt(cluster: TestCluster, difference: string): void {
   const watch = currentWatch(cluster)
   const cause = watch?.allowsOthers
-    ? 'An added record may explain this. If the application counts such records'
-    : "A retried call may explain this. If the application deduplicates calls, set idempotent: true in the spec's input, or omit the option uncertain. If not"
-  if (watch?.hasFault)
-    watch.doubts.add(
-      `${difference}\n${cause}, list the fault in except, or the scenario in exceptScenarios.`,
-    )
+    ? 'An added record may explain this, if the application counts such records.'
+    : "A retried call may explain this. If the application deduplicates calls, set idempotent: true in the spec's input, or omit the option uncertain."
+  if (watch?.hasFault) watch.doubts.add(`${difference}\n${cause}`)
   else warn(`assert.finalValues: a retried input may explain this. ${difference}`)
 }
 
@@ -181,10 +178,7 @@ async function check(
   for (const difference of result.doubts ?? []) reportDoubt(cluster, difference)
   if (result.problems.length === 0) return
   const waitedMs = Math.round(timeoutMs - leftMs())
-  if (watch !== undefined) {
-    watch.isProven = result.isFinal || isIdle
-    watch.expectedCount = expected.length
-  }
+  if (watch !== undefined) watch.isProven = result.isFinal || isIdle
   throw describeViolation({ cluster, errors, kind }, output, result, { waitedMs, isLost })
 }
 
@@ -211,7 +205,7 @@ function describeViolation(
     // A total may include an aborted record, which is not a loss.
     const hasCopy = Boolean(status?.problem) && result.missingCount === 0
     watch.violation = result.isFinal || hasCopy ? 'other' : 'loss'
-    watch.missingCount = result.missingCount
+    watch.violatedOutput = output
   }
   return assertionError(paragraphs.join('\n\n'))
 }

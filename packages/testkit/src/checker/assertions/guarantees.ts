@@ -14,7 +14,6 @@ import {
   valueAt,
   withField,
 } from '../../cluster/records/pattern-index.ts'
-import { warn } from '../../support/warnings.ts'
 import type { ClusterAssertions, OrderOptions } from '../../cluster/fault-api.ts'
 import { undecodable } from './read-topic.ts'
 
@@ -313,8 +312,11 @@ export class Guarantee {
       if (at < latest) inversions.push([at, latest])
       else latestBySequence.set(sequence, at)
     }
-    if (origins !== undefined && partitionsByKey.size === this.#expected.length)
-      warn('ordered-by-key checked no order, because no two output records share a key. Set key.')
+    if (origins !== undefined && partitionsByKey.size === this.#items.length)
+      throw new ClusterError(
+        'BAD_CONFIG',
+        'ordered-by-key checked no order, because no two output records share a key. Set key.',
+      )
     return [
       ...listProblem('Out of order', inversions, pair =>
         pair.map(at => format(this.#items[at])).join(' came after '),

@@ -55,10 +55,7 @@ export class OutputWatch {
   violation: 'loss' | 'other' | null = null
   /** True if more time could not have satisfied the failed assertion. */
   isProven = false
-  missingCount = 0
-  expectedCount = 0
-  /** The calls that a scenario adds to those of the run without faults. */
-  addedCallCount = 0
+  violatedOutput: Output | null = null
   readonly #channel: ScenarioChannel
   readonly #setup: Setup
   readonly #effects = new Map<Output, { readonly read: Read; discounted: readonly string[] }>()

@@ -164,7 +164,6 @@ export const backlog: Fault = {
       adds: ['write error'],
       plan: withBurst('during failures', 'produce errors', facts => facts.outputs.length > 0 && {}),
       unconfirmed,
-      failsHandler: true,
       start: failWritesInBurst,
     },
     {

@@ -345,6 +345,7 @@ export const dependencyFaults: readonly Fault[] = [
     finds: 'A failed write or flush is ignored',
     // It can corrupt files outside the test.
     optIn: '--all-faults',
+    mayFindNoTarget: true,
     seconds: 35,
     requires: [handlesInput, uses(['disk'], 'writes no files in its test directory')],
     variants: [
@@ -359,6 +360,7 @@ export const dependencyFaults: readonly Fault[] = [
     // A child may be a sidecar that nothing is meant to restart.
     optIn: '--all-faults',
     only: 'command',
+    mayFindNoTarget: true,
     requires: [handlesInput],
     // One worker may be idle, but a parent that ignores the loss of one may notice the loss of all.
     variants: [

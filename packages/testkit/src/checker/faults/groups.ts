@@ -39,7 +39,6 @@ export const groupFaults: readonly Fault[] = [
     description: 'The consumers are removed from their group as they receive records.',
     finds: 'A consumer does not rejoin',
     kind: 'rebalance',
-    isOriginal: true,
     triggers: ['group delivery'],
     requires: [joins],
     variants: [
@@ -66,7 +65,6 @@ export const groupFaults: readonly Fault[] = [
     description: 'A rebalance precedes an offset commit, so its records are delivered again.',
     finds: 'A side effect repeats',
     kind: 'rebalance',
-    isOriginal: true,
     triggers: ['offsets'],
     requires: [joins, commits],
     variants: [{ plan: atMemberCommits, act: evict, causesRejoin: true }],
@@ -76,7 +74,6 @@ export const groupFaults: readonly Fault[] = [
     description: 'The group rebalances while its consumers are processing records.',
     finds: 'A revocation commits unfinished work',
     kind: 'rebalance',
-    extends: 'rebalance',
     requires: [joinsClassicGroup],
     variants: [
       { plan: atHeartbeats, prepare: awaitHeartbeat, respond: rebalance, causesRejoin: true },

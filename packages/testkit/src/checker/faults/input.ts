@@ -29,7 +29,7 @@ async function abortedInput(
 /** In the output, the copy looks like a permitted duplicate, so the assertions cannot detect it. */
 function checkIsolation({ entry, body }: Exchange, topic: string): string | null {
   if (body['isolationLevel'] === 1) return null
-  return `Client ${entry.clientId} fetches with read_uncommitted, so it receives the aborted records of topic ${topic}. Set isolation.level=read_committed, or list aborted-input in the option except if no producer uses transactions.`
+  return `Client ${entry.clientId} fetches with read_uncommitted, so it receives the aborted records of topic ${topic}. Set isolation.level=read_committed, or, if no producer of that topic uses transactions, list aborted-input in except.`
 }
 
 const firstRecord = (value: Uint8Array | null): Variant => ({
@@ -50,13 +50,16 @@ const firstRecord = (value: Uint8Array | null): Variant => ({
   },
 })
 
-/** The body of the spec changes the input, so the cluster has nothing to do. */
-const ofSpec = (plan: Exclude<keyof InputPlans, 'backlogOf'>): Variant => ({
+/**
+ * The body of the spec changes the input, so the cluster has nothing to do. Without a `fix`, the
+ * fault does not apply to a spec for which its input would be invalid, or its output unknown.
+ */
+const ofSpec = (plan: Exclude<keyof InputPlans, 'backlogOf'>, fix?: string): Variant => ({
   only: 'spec',
   plan: facts => {
     const planned = facts.inputPlans?.[plan](must(facts.spec, 'there is no spec'), facts) ?? []
     return typeof planned === 'string'
-      ? { reason: planned, fix: 'Change the input in the spec' }
+      ? { reason: planned, ...(fix && { fix }) }
       : planned.map(input => ({ label: input.label, trigger: 'accepted', input }))
   },
 })
@@ -73,8 +76,6 @@ export const inputFaults: readonly Fault[] = [
     name: 'aborted-input',
     description: 'Each input topic receives a copy of a record in an aborted transaction.',
     finds: 'A consumer uses `read_uncommitted`',
-    isOriginal: true,
-    isStricterIfRequested: true,
     triggers: ['delivery'],
     requires: [reads],
     variants: [
@@ -120,7 +121,9 @@ export const inputFaults: readonly Fault[] = [
     finds: 'Offsets are assumed to be consecutive',
     only: 'spec',
     requires: [hasTopicInput],
-    variants: [{ ...ofSpec('planOffsetGaps'), rewriteDelivery: hideMarkers }],
+    variants: [
+      { ...ofSpec('planOffsetGaps', 'Change the input in the spec'), rewriteDelivery: hideMarkers },
+    ],
   },
   {
     name: 'idle-input',
@@ -129,7 +132,7 @@ export const inputFaults: readonly Fault[] = [
     only: 'spec',
     seconds: 20,
     requires: [hasInput],
-    variants: [ofSpec('planIdleInput')],
+    variants: [ofSpec('planIdleInput', 'Change the input in the spec')],
   },
   {
     ...optional,

@@ -129,7 +129,6 @@ function failFinalFlush(fault: InjectedFault): Promise<void> {
 
 const outage = {
   unconfirmed: 'the application wrote nothing during the outage',
-  failsHandler: true,
 }
 
 /**

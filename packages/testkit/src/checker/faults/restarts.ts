@@ -180,7 +180,6 @@ export const restartFaults: readonly Fault[] = [
     description: 'The application crashes just before a commit is stored.',
     finds: 'A restart skips to the latest offset',
     kind: 'crash',
-    isOriginal: true,
     triggers: ['commit'],
     requires: [commits],
     variants: [{ plan: atCommits, act: async fault => fault.crash() }],
@@ -190,7 +189,6 @@ export const restartFaults: readonly Fault[] = [
     description: 'The application crashes just after a commit is stored.',
     finds: 'An offset is committed before processing',
     kind: 'crash',
-    isOriginal: true,
     triggers: ['commit'],
     requires: [commits],
     variants: [{ plan: atCommits, respond: crashAfterCommit }],
@@ -200,9 +198,7 @@ export const restartFaults: readonly Fault[] = [
     description: 'The application crashes with work in flight, after a chance to commit it.',
     finds: 'A timer commits records that are still being processed',
     kind: 'crash',
-    extends: 'crash',
     isStricterIfRequested: true,
-    interruptsCalls: true,
     seconds: 40,
     requires: [
       facts => {
@@ -237,14 +233,9 @@ export const restartFaults: readonly Fault[] = [
     description: 'The application is stopped during its work and started again.',
     finds: 'A shutdown skips a batch or does not flush',
     kind: 'graceful restart',
-    extends: 'crash',
-    interruptsCalls: true,
     seconds: 30,
     requires: [
-      ({ canStopGracefully }) =>
-        canStopGracefully
-          ? null
-          : { reason: 'Windows has no SIGTERM', fix: 'Run it on Linux or macOS' },
+      ({ canStopGracefully }) => (canStopGracefully ? null : { reason: 'Windows has no SIGTERM' }),
       works,
     ],
     variants: [

@@ -229,10 +229,7 @@ export const scaleOut: Fault = {
     ({ groups }) =>
       groups.some(each => each.hasStandardAssignor)
         ? null
-        : {
-            reason: 'the group has a custom assignor, as in Kafka Streams',
-            fix: 'It needs a range, round-robin or sticky assignor',
-          },
+        : { reason: 'no other member can join a group that has a custom assignor' },
   ],
   variants: [
     { plan: atJoinableGroups, ...atHeartbeat(addMember) },

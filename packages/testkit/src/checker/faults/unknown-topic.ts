@@ -72,6 +72,7 @@ export const unknownTopic: Fault = {
   finds: 'A missing topic is never looked up again',
   optIn: '--all-faults',
   only: 'command',
+  mayFindNoTarget: true,
   requires: [works],
   variants: [
     {

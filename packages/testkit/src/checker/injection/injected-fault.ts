@@ -45,9 +45,7 @@ export class InjectedFault {
   problem: string | null = null
   /** Why the fault affected nothing although it fired. */
   missReason: string | null = null
-  isMisconfigured = false
   remark: string | null = null
-  gapMs: number | null = null
   prolongedMs = 0
   /** Until then, an application with exponential backoff may still be waiting to retry. */
   backoffEndMs = 0
@@ -183,11 +181,8 @@ export class InjectedFault {
       this.prolongedMs = earlierMs + this.elapsedMs - usualMs
     }
     if (hasReacted() || this.#isDisarmed) return
-    // A pool can hide a dependency's errors from the handler. Fatal errors from Kafka always reach
-    // it, and `fatal-produce-error` tests what follows retriable ones.
-    if (dependency) this.gapMs = this.elapsedMs
-    else
-      this.remark = `The application did not exit or commit in an outage of ${this.elapsedMs} ms. To reach a longer timeout, raise evidenceTimeoutMs.`
+    // It retries forever, or for longer than the test may wait. Either way it has lost nothing yet.
+    this.remark = `The application did not exit or commit in an outage of ${this.elapsedMs} ms. To reach a longer timeout, raise evidenceTimeoutMs.`
   }
 
   /** From now on the application's requests fail, so that it cannot shut down gracefully. */
@@ -385,9 +380,7 @@ export class InjectedFault {
         inputs.includes(topic) || (isIdentified && traffic.outputs.get(topic)?.isTransactional),
     )
     const [problem] = checked.flatMap(topic => this.#script.checkDelivery?.(exchange, topic) ?? [])
-    if (problem === undefined || this.problem !== null) return
-    this.problem = problem
-    this.isMisconfigured = true
+    this.problem ??= problem ?? null
   }
 
   #act(exchange: Exchange, topics: readonly string[]): Promise<void> {
@@ -422,7 +415,6 @@ export class InjectedFault {
     } catch (error) {
       this.note(`${this.definition.name} could not be injected: ${String(error).split('\n')[0]}`)
       this.problem = `The fault could not be injected: ${String(error)}`
-      this.isMisconfigured = false
     }
   }
 }

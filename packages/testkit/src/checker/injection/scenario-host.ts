@@ -310,9 +310,7 @@ export class ScenarioHost implements Omit<ScenarioCalls, 'begin'> {
         instances.all.some(each => each.isFenced) &&
         !instances.all.some(each => !each.isFenced && (each.hasConnected || !this.isIdentified)),
       prolongedMs: fault?.prolongedMs ?? 0,
-      gapMs: fault?.gapMs ?? null,
       remark: fault?.remark ?? null,
-      isMisconfigured: fault?.isMisconfigured ?? false,
       idleness: this.#idleness(),
       hasDelivered: traffic.hasDelivered,
       connectedIds: this.#hasOtherClients ? [0, ...connected] : connected,

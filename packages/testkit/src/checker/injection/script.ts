@@ -9,8 +9,6 @@ export interface Script {
    * other scripts, their trigger is the evidence of an effect.
    */
   readonly unconfirmed?: string
-  /** If true, as in a dependency's outage, records in a new topic may be dead letters. */
-  readonly failsHandler?: boolean
   /** If true, the rest of the input waits until the consumers have joined again. */
   readonly causesRejoin?: boolean
   /** Runs from the start of the test, and meanwhile controls the stages of the input. */

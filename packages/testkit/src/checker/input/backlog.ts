@@ -166,7 +166,6 @@ class Backlog {
     const spec = this.#extended
     if ('topic' in input)
       return writeRecords(cluster, input.topic, this.#skew(placeRecords(spec, input)))
-    must(currentWatch(cluster), 'no scenario is running').addedCallCount += input.records.length
     const isConcurrent = 'url' in input.target && !spec.expectations.some(isOrdered)
     return caller.send(input, async (items, deliver) => {
       const queue = items.values()

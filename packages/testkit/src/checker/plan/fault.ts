@@ -12,8 +12,6 @@ export type Kind =
   | 'graceful restart'
   | 'rebalance'
   | 'scale-out'
-  | 'connection loss'
-  | 'transient error'
   | 'write error'
   | 'dependency outage'
 
@@ -36,7 +34,10 @@ export interface Facts extends Baseline {
   forbids(kind: Kind): string | null
 }
 
-/** Why something does not run. Without a `fix`, the application is known not to need it. */
+/**
+ * Why something does not run. With a `fix`, a change to the test would let it run, so it is
+ * untested. Without one, it cannot apply to the application.
+ */
 export interface Skip {
   readonly reason: string
   readonly fix?: string
@@ -73,19 +74,15 @@ export interface Fault {
   readonly only?: 'command' | 'spec'
   readonly nodesMin?: number
   readonly requires?: readonly Precondition[]
-  /** The fault also runs if this does not hold, but its result is then incomplete. */
+  /** The fault also runs if this does not hold, but then counts as untested. */
   readonly prefers?: Precondition
   readonly variants: readonly Variant[]
   /** With these, `faults.inject` runs the first variant without a plan. */
   readonly triggers?: readonly Trigger[]
-  /** True if 0.5.0 had it. There it affected only the first request, and tests may rely on that. */
-  readonly isOriginal?: boolean
-  /** Tests that exclude the original faults of this kind get only a warning from this one. */
-  readonly extends?: Kind
-  /** True if it skips a check unless it is requested, as by `--all-faults`. */
+  /** True if only its scenarios show whether it applies, which it does not if they all miss. */
+  readonly mayFindNoTarget?: boolean
+  /** True if some of its scenarios run only on request, as by `--all-faults`. */
   readonly isStricterIfRequested?: boolean
-  /** True if the test's own calls fail while it lasts. */
-  readonly interruptsCalls?: boolean
   /** True if the application may pass an added record on, as to a dead-letter topic. */
   readonly addsRecords?: boolean
   readonly needsKafkaTiming?: boolean

@@ -36,9 +36,10 @@ function findObstacle(fault: Fault, facts: Facts): Skip | null {
   if (skip !== null) return skip
   if (facts.nodeCount < nodesMin)
     return { reason: `it needs ${nodesMin} nodes`, fix: 'Raise the option nodes' }
-  return needsRestart(fault) && facts.supervision === null
-    ? { reason: 'the test does not start the application with run', fix: 'Start it with run' }
-    : null
+  if (!needsRestart(fault) || facts.supervision !== null) return null
+  // Code that only produces may be a function that the test calls, which has nothing to restart.
+  const reason = 'the test does not start the application with run'
+  return facts.inputs.length > 0 ? { reason, fix: 'Start it with run' } : { reason }
 }
 
 /** Returns the scenarios of a fault, or why it has none. */

@@ -1,13 +1,14 @@
 /**
  * What faults require of an application. One that has done all its work without some kind of
- * request does not need that fault. If the request may only have been missed, it is untested.
+ * request cannot be affected by that fault. If the request may only have been missed, the fault is
+ * untested.
  */
 import type { Facts, Fault, Precondition } from './fault.ts'
 
 const needs =
-  (holds: (facts: Facts) => boolean, lack: string, fix?: string): Precondition =>
+  (holds: (facts: Facts) => boolean, lack: string): Precondition =>
   facts =>
-    holds(facts) ? null : { reason: `the application ${lack}`, ...(fix && { fix }) }
+    holds(facts) ? null : { reason: `the application ${lack}` }
 
 const fetches = ({ inputs }: Facts): boolean => inputs.length > 0
 const hasCommitted = (facts: Facts): boolean =>
@@ -21,9 +22,7 @@ export const transacts: Precondition = needs(
 export const writes: Precondition = needs(facts => facts.outputs.length > 0, 'writes no records')
 
 export const reads: Precondition = facts =>
-  facts.usesShareGroups
-    ? needs(fetches, 'consumes through a share group', 'Only other consumers trigger it')(facts)
-    : needs(fetches, 'fetches no input records')(facts)
+  needs(fetches, facts.usesShareGroups ? 'uses a share group' : 'fetches no input records')(facts)
 
 export const hasInput: Precondition = ({ spec }) =>
   spec?.inputs.length === 0 ? { reason: 'the spec has no input' } : null
@@ -38,8 +37,7 @@ export const joinsClassicGroup: Precondition = facts =>
   joins(facts) ??
   needs(
     ({ groups }) => groups.some(({ protocol }) => protocol === 'classic'),
-    'is not in a classic group',
-    'Run it with group.protocol=classic',
+    'does not use the classic group protocol',
   )(facts)
 
 /** Holds unless the application may commit later than the run without faults has waited. */

@@ -2,7 +2,6 @@
 import type { NewTopicOptions } from '../../cluster/options.ts'
 import type { NewRecord } from '../../cluster/records/record.ts'
 import { fingerprint } from '../../cluster/records/fingerprint.ts'
-import { warn } from '../../support/warnings.ts'
 import { Guarantee, outputForm } from '../assertions/guarantees.ts'
 import { isCompacted } from '../input/input-scenario.ts'
 import { areDistinct, checkRecordPath, deriveItems, fieldAt } from './derive-items.ts'
@@ -127,12 +126,11 @@ function checksChangelog(fields: Fields, expected: unknown[], topic: NewTopicOpt
     isCompacted({ topics: [topic] }, topic.name) &&
     areDistinct(expected.map(item => fieldAt(item, 'key'))) &&
     expected.every(item => fieldAt(item, 'value') !== undefined)
-  // With `allowOthers`, the records may instead be a selection from the topic's history.
-  if (!listsTable || fields.allowOthers?.boolean() !== true) return listsTable
-  warn(
-    'allowOthers also accepts a later, wrong value of a listed key. To check totals, use guarantee: final-values.',
-  )
-  return false
+  if (listsTable && fields.allowOthers?.boolean() === true)
+    fields.allowOthers.fail(
+      'allowOthers would also accept a later, wrong value of a listed key in this compacted topic. Use guarantee: final-values.',
+    )
+  return listsTable
 }
 
 export function readExpectation(

@@ -11,7 +11,6 @@ export const optionNames = [
   'except',
   'include',
   'exceptScenarios',
-  'strict',
   'commits',
   'group',
   'clientId',
@@ -37,11 +36,10 @@ function readScenarioName(node: SpecNode): string {
 
 export function readOptions(root: SpecNode, fields: Fields): Spec['options'] {
   const { faults, except, include, group, clientId, timeoutMs, outageMs } = fields
-  const { exceptScenarios, strict, commits, evidenceTimeoutMs } = fields
+  const { exceptScenarios, commits, evidenceTimeoutMs } = fields
   const options = {
     ...(exceptScenarios && { exceptScenarios: exceptScenarios.oneOrMore().map(readScenarioName) }),
     ...(commits && { commits: commits.boolean() }),
-    ...(strict && { strict: strict.boolean() }),
     ...(evidenceTimeoutMs && { evidenceTimeoutMs: readDuration(evidenceTimeoutMs) }),
     ...(faults && { faults: readFaults(faults) }),
     ...(except && { except: readFaults(except) }),

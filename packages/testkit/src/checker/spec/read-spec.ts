@@ -6,6 +6,7 @@ import { checkNewTopic } from '../../cluster/option-rules.ts'
 import type { NewTopicOptions } from '../../cluster/options.ts'
 import { readSchemas } from '../../schemas.lazy.ts'
 import { partitionsByDefault } from './partitioning.ts'
+import { strictAdvice } from '../sweep/options.ts'
 import { nodeCount, readBrokerConfigs, readSecurity } from './read-cluster.ts'
 import { readExpectation } from './read-expectation.ts'
 import { readInput } from './read-input.ts'
@@ -119,6 +120,8 @@ function readDependency(node: SpecNode): string {
 /** Throws a `UsageError` with the position of the first mistake. */
 export function readSpec(file: string, text: string): Spec {
   const root = SpecNode.parse(file, text)
+  const strict = root.kind === 'mapping' && root.entries().find(({ name }) => name === 'strict')
+  if (strict) strict.fail(`${strictAdvice}.`)
   const fields = root.fields(fieldNames)
   const { expect, reset, ready, startTimeoutMs, stopTimeoutMs } = fields
   const env = readMapping(fields.env?.entries() ?? [], readVariable)

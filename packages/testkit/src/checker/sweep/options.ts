@@ -17,14 +17,12 @@ export interface UnderFaultsOptions extends FaultScope {
   readonly faults?: readonly FaultName[]
   /** The faults to leave out. */
   readonly except?: readonly FaultName[]
-  /** Adds opt-in faults, and turns the warnings of the listed faults into failures. */
+  /** Adds opt-in faults and scenarios, and fails if a listed fault never fires. */
   readonly include?: readonly FaultName[]
   /** Runs only these scenarios. A failure prints the name of its scenario. */
   readonly scenarios?: readonly string[]
   /** The scenarios to leave out. */
   readonly exceptScenarios?: readonly string[]
-  /** Fails a default fault that is untested, or that got no commit or reaction in time. */
-  readonly strict?: boolean
   /** The time for each scenario, 30 s by default. The delays that a fault causes are added. */
   readonly timeoutMs?: number
   /** The longest wait for a commit, or for a reaction to an outage. The default is 70 s. */
@@ -42,7 +40,11 @@ export interface UnderFaultsOptions extends FaultScope {
 
 export const method = 'test.underFaults'
 
+export const strictAdvice =
+  'strict is now the only behavior. Remove it, and list accepted gaps in except'
+
 export function checkOptions(options: UnderFaultsOptions): void {
+  if ('strict' in Object(options)) reportProblems(method, [strictAdvice])
   const names = optional(mustBe('an array of fault names', Array.isArray))
   const scenarioNames = optional(
     mustBe(
@@ -58,7 +60,6 @@ export function checkOptions(options: UnderFaultsOptions): void {
     include: names,
     scenarios: scenarioNames,
     exceptScenarios: scenarioNames,
-    strict: flag,
     commits: flag,
     timeoutMs: duration,
     evidenceTimeoutMs: duration,

@@ -4,7 +4,6 @@ import { ClusterError, sleepFor, waitAtMost } from '@trimaran/common'
 import { DeclaredDependencies } from '../dependencies/declared-dependencies.ts'
 import { reportProblems } from '../../support/arguments.ts'
 import { realClock } from '../../support/real-clock.ts'
-import { fingerprint } from '../../cluster/records/fingerprint.ts'
 import type { TestCluster } from '../../cluster/test-cluster.ts'
 import {
   assertionError,
@@ -14,16 +13,7 @@ import {
   neverFiredMessage,
 } from '../fault-report.ts'
 import { OutputWatch } from '../assertions/output-watch.ts'
-import {
-  type Baseline,
-  baselineIndexOf,
-  channelOf,
-  isNewResource,
-  type Observation,
-  type Progress,
-  type Resource,
-  type Setup,
-} from '../scenario.ts'
+import { type Baseline, channelOf, type Progress, type Setup } from '../scenario.ts'
 import { unmatchedScope } from './scope.ts'
 import { sendInput } from './send-input.ts'
 import { Supervisor } from './supervisor.ts'
@@ -37,6 +27,8 @@ const reportMs = 2000
 /** Timeouts are rounded, so a wait can end slightly before the test's deadline. */
 const roundingMs = 10
 const unwindMs = 1000
+/** The time for the pending I/O of a suspended instance to take effect. */
+const suspendedIoMs = 1000
 
 /** What the body of a spec needs besides the public fixtures. */
 export interface RunControls {
@@ -47,6 +39,7 @@ export interface RunControls {
 
 export interface RunOptions extends Pick<RunControls, 'input'> {
   readonly body: (fixtures: ScenarioFixtures, controls: RunControls) => unknown
+  readonly isSpec: boolean
   readonly fault: Fault | null
   readonly timeoutMs: number
   readonly rerunAdvice: string
@@ -65,20 +58,9 @@ export interface RunFailure {
   readonly isSetupFailure: boolean
   readonly isProven: boolean
   readonly hasTimedOut: boolean
-  /** True if the fault was active, or the application was restarting. */
-  readonly wasDisrupted: boolean
-  /** True if an outage made the application store at least as many records as are missing. */
-  readonly mayBeDeadLetters: boolean
-  /** True if the body threw, and not because `cluster.assert` found a violation. */
-  readonly isOwnCheck: boolean
-  /** True if an outage has outlasted its usual duration. */
-  readonly wasProlonged: boolean
-  readonly isMisconfigured: boolean
-  readonly problem: string | null
-  readonly observed: Observation
 }
 
-interface RunSuccess extends Pick<Progress, 'missReason' | 'gapMs' | 'remark'> {
+interface RunSuccess extends Pick<Progress, 'missReason' | 'remark'> {
   readonly outcome: 'passed'
   readonly facts: Baseline
   readonly mayBeStale: boolean
@@ -214,14 +196,13 @@ export class ScenarioRun {
       await cluster.faults.verify({ allowStopped: supervisor.supervision === null })
     }
     const facts = await this.#observe(realClock.monotonicMs() - this.#startMs)
-    const { gapMs, remark, missReason } = channel.progress()
+    const { remark, missReason } = channel.progress()
     return {
       outcome: 'passed',
       facts,
       mayBeStale: this.#watch.mayBeStale,
       doubts: [...this.#watch.doubts],
       missReason: missReason ?? (await this.#dependencies.findMissReason()),
-      gapMs,
       remark,
     }
   }
@@ -263,53 +244,39 @@ export class ScenarioRun {
     const { fault, baseline, suspendsOnCrash } = this.#setup
     // The effects of a downstream consumer are not those of the crashed instance.
     const isDiscounted = baseline?.supervision === 'in-process' && !baseline.isOutputConsumed
-    if (fault !== 'crash-in-flight' || !isDiscounted || suspendsOnCrash) return stop()
+    if (fault !== 'crash-in-flight' || !isDiscounted) return stop()
     // Effects from before the crash may still be in a pipe or socket.
     await sleepFor(realClock, 1)
-    return this.#watch.discountDuring(stop)
+    return this.#watch.discountDuring(async () => {
+      await stop()
+      if (suspendsOnCrash) await sleepFor(realClock, suspendedIoMs)
+    })
   }
 
-  async #mayBeDeadLetters(
-    { inputs, outputs }: Observation,
-    wasProlonged: boolean,
-  ): Promise<boolean> {
-    const { scenario, baseline } = this.#setup
-    const { violation, missingCount, expectedCount } = this.#watch
-    const isOutage =
-      scenario?.dependency ?? this.#options.fault?.variants[scenario?.variant ?? 0]?.failsHandler
-    if (!isOutage || baseline === undefined || violation !== 'loss' || this.#hasTimedOut)
-      return false
-    const names = outputs.map(each => each.name)
-    const countAdded = async ({ name }: Resource): Promise<number> => {
-      const records = await this.#cluster.records(name)
-      if (isNewResource(name, baseline.outputs, names)) return records.length
-      // A long outage exhausts more retry budgets, so a topic that was in use counts too.
-      const usual = baseline.outputs[baselineIndexOf(name, baseline.outputs, names)]?.records ?? 0
-      const distinct = new Set(records.map(({ key, value }) => fingerprint([key, value])))
-      return wasProlonged ? distinct.size - usual : 0
-    }
-    // An application that reads a topic itself, such as a retry topic, still owes its records.
-    const candidates = outputs.filter(({ isConsumed }) => !isConsumed)
-    // A topic that cannot be read excuses nothing, and its error must not replace the violation.
-    const counts = await Promise.allSettled(candidates.map(countAdded))
-    const length = counts.reduce(
-      (sum, each) => sum + (each.status === 'fulfilled' ? Math.max(0, each.value) : 0),
-      0,
-    )
-    const streams = inputs.filter(({ isStream }) => isStream || inputs.length === 1)
-    const callCount = baseline.callCount + this.#watch.addedCallCount
-    const inputCount = streams.reduce((sum, { records }) => sum + records, callCount)
-    const itemsPerRecord = Math.max(1, expectedCount / (inputCount || expectedCount))
-    return length > 0 && Math.round(length * itemsPerRecord) >= missingCount
+  /** Names the change to the test that lets a correct application pass. */
+  async #advise(thrown: Error): Promise<string[]> {
+    const channel = channelOf(this.#cluster)
+    const { violation, violatedOutput } = this.#watch
+    const { isFaultActive, isRestarting } = channel.progress()
+    const isOwnCheck = thrown === this.#bodyError && violation === null && !this.#options.isSpec
+    if (isOwnCheck && (isFaultActive || isRestarting))
+      return [
+        "The test's own code failed while the fault lasted. If it calls the application, pass the calls through send, which retries them. If it waits for output, use cluster.assert, or shorten an outage with outageMs.",
+      ]
+    if (violation !== 'loss' || this.#setup.scenario?.outageMs === undefined) return []
+    const { outputs } = await channel.call('observe')
+    const others = outputs.filter(({ name, isConsumed }) => !isConsumed && name !== violatedOutput)
+    if (others.length === 0) return []
+    return [
+      `The application also wrote to ${others.map(each => each.name).join(', ')}. If it sends valid records to a dead-letter topic once its retries are exhausted, set outageMs below the time for which it retries.`,
+    ]
   }
 
   async #describeFailure(thrown: Error): Promise<RunFailure> {
     const { services } = this.#supervisor
     const { fault, scenario } = this.#setup
     const { violation } = this.#watch
-    const channel = channelOf(this.#cluster)
-    const { hasFired, isFaultActive, isRestarting, prolongedMs, isMisconfigured } =
-      channel.progress()
+    const { hasFired } = channelOf(this.#cluster).progress()
     const status = this.#cluster.faults.status()
     // A command that has just started is not to blame for a mistake in the test.
     const hasWaited = this.#hasTimedOut || violation === 'loss'
@@ -324,18 +291,16 @@ export class ScenarioRun {
             'A failover on Kafka takes 9 s or more. Retry for at least 20 s, in the application or in its caller.',
           ]
         : []),
+      ...(await this.#advise(thrown)),
       ...(status === null || message.includes(faultHeading(status)) ? [] : [formatFault(status)]),
       ...(this.#hasTimedOut && !hasFired
         ? ['If the application or the machine is only slow, raise timeoutMs.']
         : []),
-      ...(fault && scenario && this.#setup.baseline
-        ? [`Scenario: ${scenarioName(fault, scenario)}`]
-        : []),
+      ...(fault && scenario ? [`Scenario: ${scenarioName(fault, scenario)}`] : []),
       ...(name === 'CommandError' && !hasFired ? [] : services.flatMap(each => each.describe())),
       ...this.#dependencies.describe(),
       this.#options.rerunAdvice,
     ]
-    const observed = await channel.call('observe')
     return {
       outcome: 'failed',
       error: replaceMessage(error, paragraphs.join('\n\n')),
@@ -343,15 +308,8 @@ export class ScenarioRun {
       hasDiscounted: this.#watch.isDiscounting,
       hasFired,
       isProven: this.#watch.isProven && !this.#watch.hasStalled,
-      isOwnCheck: thrown === this.#bodyError && violation === null,
-      wasProlonged: prolongedMs > 0,
-      isMisconfigured,
       isSetupFailure: name === 'ClusterError' && services.length === 0,
       hasTimedOut: this.#hasTimedOut,
-      wasDisrupted: (isFaultActive || isRestarting) && !this.#supervisor.hasRestartFailed,
-      mayBeDeadLetters: await this.#mayBeDeadLetters(observed, prolongedMs > 0),
-      problem: status?.problem ?? null,
-      observed,
     }
   }
 }

@@ -26,7 +26,6 @@ export class Supervisor {
   readonly services: Service[] = []
   /** Pending during a restart. */
   restarting: Promise<void> = Promise.resolve()
-  hasRestartFailed = false
   readonly #cluster: TestCluster
   readonly #setup: Setup
   readonly #abort: (error: unknown) => void
@@ -60,15 +59,10 @@ export class Supervisor {
     const services = [...this.services]
     const stop = async (): Promise<void> =>
       void (await Promise.all(services.map(each => each.stop(kind))))
-    this.restarting = around(stop)
-      .then(async () => {
-        if (!this.#isClosed) await channel.call('completeRestart')
-        for (const service of services) if (!this.#isClosed) await service.start()
-      })
-      .catch((error: unknown) => {
-        this.hasRestartFailed = true
-        throw error
-      })
+    this.restarting = around(stop).then(async () => {
+      if (!this.#isClosed) await channel.call('completeRestart')
+      for (const service of services) if (!this.#isClosed) await service.start()
+    })
     await this.restarting
     if (!this.#isClosed) await this.restartOnRequest(around)
   }

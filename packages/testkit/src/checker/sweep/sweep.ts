@@ -9,7 +9,7 @@ import { assertionError, StaleEffectsError } from '../fault-report.ts'
 import type { Facts, Fault, InputPlans, PlannedScenario } from '../plan/fault.ts'
 import { findScenarios, forbiddenBy, planScenarios, scenarioName } from '../plan/planner.ts'
 import { needsCommit } from '../plan/preconditions.ts'
-import { defaultEvidenceTimeoutMs, lossTimeoutMs } from '../plan/timing.ts'
+import { defaultEvidenceTimeoutMs } from '../plan/timing.ts'
 import type { Baseline, Setup } from '../scenario.ts'
 import type { Spec } from '../spec/spec-types.ts'
 import type { UnderFaultsOptions } from './options.ts'
@@ -23,20 +23,15 @@ import {
 import { faultOfScenario, type Selection } from './selection.ts'
 import {
   combine,
+  describeExclusions,
   failed,
-  hasNotRun,
-  isStrict,
   judge,
   passed,
+  type ScenarioResult,
   skipped,
-  type Trial,
-  unconfirmedLoss,
+  untested,
   type Verdict,
 } from './verdict.ts'
-
-interface ScenarioResult extends Verdict {
-  readonly scenario: string
-}
 
 export interface FaultResult extends Verdict {
   readonly scenarios: readonly ScenarioResult[]
@@ -128,15 +123,20 @@ export class Sweep {
     try {
       const singleRunReason = this.#singleRunReason(run.cluster)
       const test = { ...run, results, singleRunReason, isClusterUsed: false }
-      const running =
-        fault === null
-          ? this.#record(test, 'without faults', () => this.#makePlan(test))
-          : this.#runFault(test, fault)
+      const running = fault === null ? this.#makePlan(test) : this.#runFault(test, fault)
       if (fault === null) this.#planning = Promise.allSettled([running])
-      return { ...(await running), scenarios: results }
+      const verdict = await running
+      if (fault === null) results.push({ ...verdict, scenario: 'without faults' })
+      return { ...verdict, message: this.#explain(verdict), scenarios: results }
     } catch (thrown) {
       return { ...failed(toError(thrown)), scenarios: results }
     }
+  }
+
+  #explain({ message, exclusions = [] }: Verdict): string {
+    if (exclusions.length === 0) return message
+    const place = this.#setup.spec ? 'spec' : 'options of test.underFaults'
+    return `${message}\n\n${describeExclusions(exclusions, this.#options, place)}`
   }
 
   #singleRunReason(cluster: TestCluster): string | null {
@@ -146,15 +146,14 @@ export class Sweep {
   }
 
   async #makePlan(test: ActiveTest): Promise<Verdict> {
-    const isRepetition = test.isClusterUsed
     const awaitsCommits =
       this.#options.commits === false || this.#setup.selection.complete.some(needsCommit)
     const result = await this.#run(test, { awaitsCommits })
     this.#blocker = null
-    if ('message' in result) return result
+    if (result.outcome === 'never-fired') return untested(result.message)
     if (result.outcome === 'failed') {
-      if (!isRepetition && result.hasTimedOut) this.#blocker = 'timed out'
-      if (!isRepetition && result.error.name === 'CommandError') this.#blocker = 'failed'
+      if (result.hasTimedOut) this.#blocker = 'timed out'
+      if (result.error.name === 'CommandError') this.#blocker = 'failed'
       return failed(result.error)
     }
     const { repeat } = this.#options
@@ -163,10 +162,9 @@ export class Sweep {
       test.singleRunReason ?? (repeat ? null : await this.#tryRepetition(test, baseline))
     this.#plan = { baseline, singleRunReason }
     if (singleRunReason === null || repeat === false) return passed
-    return {
-      outcome: 'warned',
-      message: `Each fault runs only its first scenario, because the test function cannot be repeated: ${singleRunReason}. Create and reset all state inside the function, or set repeat: false.`,
-    }
+    return untested(
+      `Each fault runs only its first scenario, because the test function cannot be repeated: ${singleRunReason}. Create and reset all state inside the function.\n\nTo accept the gap, set this in the options of test.underFaults:\n  repeat: false`,
+    )
   }
 
   /** State that only a hook resets would make later scenarios fail, or pass without a check. */
@@ -200,23 +198,37 @@ export class Sweep {
       )
     const plan = this.#plan ?? (await this.#planAlone(test, fault))
     if ('outcome' in plan) return plan
+    const verdict = await this.#runScenarios(test, fault, plan)
+    const request = this.#requestOf(fault)
+    if (verdict.outcome !== 'inapplicable' || request === undefined) return verdict
+    return untested(
+      `${verdict.message} It never fired, although it is requested. If that is expected, remove it from ${request}.`,
+    )
+  }
+
+  /** Returns the option that requests a fault by its name. */
+  #requestOf(fault: Fault): string | undefined {
+    const key = (['faults', 'include'] as const).find(each =>
+      this.#options[each]?.includes(fault.name),
+    )
+    if (key !== undefined) return `the option ${key}`
+    return this.#namesIn('scenarios', fault).length > 0 ? 'the selected scenarios' : undefined
+  }
+
+  async #runScenarios(test: ActiveTest, fault: Fault, plan: Plan): Promise<Verdict> {
     const facts = this.#factsOf(plan.baseline, test)
     const planned = planScenarios(fault, facts)
     if ('reason' in planned) return skipped(fault, planned)
-    const chosen = this.#choose(fault, planned)
+    const chosen = this.#choose(fault, planned, facts)
     if ('outcome' in chosen) return chosen
     const scenarios = plan.singleRunReason === null ? chosen : chosen.slice(0, 1)
     for (const [index, scenario] of scenarios.entries()) {
       test.onScenario?.(`${index + 1}/${scenarios.length} ${scenario.label}`)
-      const check = (): Promise<Verdict> => this.#checkScenario(test, fault, scenario, plan)
-      if ((await this.#record(test, scenario.label, check)).outcome === 'failed') break
+      const result = await this.#runScenario(test, fault, scenario, plan)
+      test.results.push(judge(result, fault, scenario, plan.baseline))
+      if (result.outcome === 'failed') break
     }
-    const missed = chosen.find((each, at) => each.outageMsMax && hasNotRun(test.results[at]))
-    const gap = missed && {
-      reason: `the scenario "${missed.label}", which awaits a reaction, did not run or had no effect`,
-      fix: 'Make the test function repeatable, add input, or set outageMs',
-    }
-    return combine(test.results, fault.prefers?.(facts) ?? gap ?? null)
+    return combine(fault, test.results, fault.prefers?.(facts) ?? null)
   }
 
   #factsOf(baseline: Baseline, { cluster }: ActiveTest): Facts {
@@ -240,14 +252,18 @@ export class Sweep {
     return this.#options[option]?.filter(each => faultOfScenario(each) === name) ?? []
   }
 
-  #choose(fault: Fault, planned: readonly PlannedScenario[]): PlannedScenario[] | Verdict {
+  #choose(fault: Fault, planned: PlannedScenario[], facts: Facts): PlannedScenario[] | Verdict {
     const isRerun = this.#namesIn('scenarios', fault).length > 0
     const names = this.#namesIn(isRerun ? 'scenarios' : 'exceptScenarios', fault)
-    const unknown = names.find(name => findScenarios(name, fault.name, planned).length === 0)
+    // An excluded scenario may be one that runs only with --all-faults, or on another platform.
+    const widest = planScenarios(fault, { ...facts, isRequested: () => true, forbids: () => null })
+    const known = isRerun || 'reason' in widest ? planned : [...planned, ...widest]
+    const unknown = names.find(name => findScenarios(name, fault.name, known).length === 0)
     const listing = planned.map(each => `\n  ${scenarioName(fault.name, each)}`).join('')
-    const message = `There is no scenario "${unknown}". The scenarios of this fault are:${listing}`
-    if (unknown !== undefined && isRerun) return { outcome: 'never-fired', message }
-    if (unknown !== undefined) warn(`exceptScenarios: ${message}`)
+    if (unknown !== undefined)
+      return untested(
+        `There is no scenario "${unknown}" to ${isRerun ? 'run' : 'exclude'}. The scenarios of this fault are:${listing}`,
+      )
     const listed = names.flatMap(name => findScenarios(name, fault.name, planned))
     const chosen = planned.filter(each =>
       isRerun ? listed.includes(each) || each.isCalibration : !listed.includes(each),
@@ -255,43 +271,22 @@ export class Sweep {
     return chosen.length > 0 ? chosen : skipped(fault, { reason: 'all its scenarios are excluded' })
   }
 
-  /**
-   * Plans in a test that a filter has selected without its baseline. The body may work only once,
-   * so a fault that needs no plan gets that run.
-   */
+  /** Plans in a test that a filter has selected without its baseline. */
   async #planAlone(test: ActiveTest, fault: Fault): Promise<Plan | Verdict> {
-    const hasNames =
-      this.#namesIn('scenarios', fault)[0] ?? this.#namesIn('exceptScenarios', fault)[0]
-    const lacksNodes = test.cluster.nodeIds.length < (fault.nodesMin ?? 1)
-    const first =
-      fault.triggers === undefined || lacksNodes || this.#options.repeat || hasNames
-        ? null
-        : await this.#run(test, { scenario: { label: 'first opportunity' } }, fault)
-    const verdict: Verdict =
-      first === null
-        ? {
-            outcome: 'never-fired',
-            message: `The fault ${fault.name} never fired, because the test function cannot be repeated. Select "${this.#setup.title} without faults" too.`,
-          }
-        : judge(first, this.#trialOf(test, fault))
-    const hasFailed = first?.outcome === 'failed'
-    // Only the baseline shows whether the application is merely slow.
-    const mayBeSlow = hasFailed && first.violation === 'loss' && !first.hasTimedOut
-    if (test.singleRunReason !== null || countsAssertions() || (hasFailed && !mayBeSlow))
-      return verdict
-    const planning = await this.#makePlan(test)
-    const plan = this.#plan
-    if (plan === null) return first === null ? planning : verdict
-    const isConfirmed = hasFailed && lossTimeoutMs(plan.baseline) === lossTimeoutMs(undefined)
-    return plan.singleRunReason !== null || isConfirmed ? verdict : plan
+    const planning = test.singleRunReason === null ? await this.#makePlan(test) : null
+    if (planning?.outcome === 'failed') return planning
+    if (this.#plan?.singleRunReason === null) return this.#plan
+    return untested(
+      `The fault ${fault.name} never fired, because it needs a passing run without faults, and the test function cannot be repeated. Select "${this.#setup.title} without faults" too.`,
+    )
   }
 
-  async #checkScenario(
+  async #runScenario(
     test: ActiveTest,
     fault: Fault,
     scenario: PlannedScenario,
     { baseline, singleRunReason }: Plan,
-  ): Promise<Verdict> {
+  ): Promise<RunResult> {
     // The effects can be read at the crash only if an assertion has named them.
     const awaitsAssertion = scenario.trigger === 'full commit' && baseline.asserts === 'effects'
     const setup = { scenario, baseline, awaitsAssertion }
@@ -305,13 +300,10 @@ export class Sweep {
     // With `repeat: true`, no second run has shown that the body can be repeated.
     if (this.#options.repeat && isLoss(result) && !result.hasFired)
       await this.#rejectStaleState(test)
-    const trial = this.#trialOf(test, fault)
-    const verdict = judge(result, trial)
-    const isInferred = isLoss(result) && result.hasDiscounted
-    if (verdict.outcome !== 'failed' || !isInferred || isStrict(trial)) return verdict
-    if (singleRunReason !== null) return unconfirmedLoss()
+    if (!isLoss(result) || !result.hasDiscounted || singleRunReason !== null) return result
+    // `stop` may have drained a durable queue. Without `stop`, the next instance must drain it.
     const second = await this.#run(test, { ...setup, suspendsOnCrash: true }, fault)
-    return isLoss(second) ? verdict : unconfirmedLoss(second)
+    return second.outcome === 'passed' ? second : result
   }
 
   async #rejectStaleState(test: ActiveTest): Promise<void> {
@@ -320,17 +312,6 @@ export class Sweep {
     throw new StaleEffectsError(
       `The first run without faults passed, but a second one fails, so the fault is not the cause. If the application keeps state between scenarios, such as a table of processed IDs, remove it with a reset command in the spec, or in the test function.\n\n${control.error.message.split('\n\n')[0]}`,
     )
-  }
-
-  #trialOf({ results: [first] }: ActiveTest, fault: Fault): Trial {
-    const { selection, spec } = this.#setup
-    return {
-      fault,
-      isRequested: selection.requested.includes(fault.name),
-      excluded: selection.excluded,
-      baseline: this.#plan?.baseline,
-      followsFirstRequest: spec === undefined && first?.outcome === 'passed',
-    }
   }
 
   /** The timeout without the time for an outage to await a reaction, or for a spec's steps. */
@@ -371,12 +352,13 @@ export class Sweep {
     }
     await this.#reset(test)
     test.isClusterUsed = true
-    const name = fault && given.baseline ? scenarioName(fault.name, scenario) : null
+    const name = fault ? scenarioName(fault.name, scenario) : null
     return new ScenarioRun(test.cluster, setup, {
       ...test,
       body,
       fault,
       input,
+      isSpec: spec !== undefined,
       rerunAdvice: test.describeRerun(name, Boolean(this.#plan?.singleRunReason)),
       timeoutMs: timeoutMs + stepsMs + 2 * (scenario.outageMsMax ?? 0),
     }).execute()
@@ -385,15 +367,5 @@ export class Sweep {
   async #reset(test: ActiveTest): Promise<void> {
     if (test.isClusterUsed) await test.cluster.reset()
     test.isClusterUsed = false
-  }
-
-  async #record(
-    { results }: ActiveTest,
-    scenario: string,
-    run: () => Promise<Verdict>,
-  ): Promise<Verdict> {
-    const verdict = await run()
-    results.push({ ...verdict, scenario })
-    return verdict
   }
 }

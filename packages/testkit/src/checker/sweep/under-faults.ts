@@ -4,7 +4,6 @@ import type { FixtureCluster, TestCluster } from '../../cluster/test-cluster.ts'
 import { reportProblems } from '../../support/arguments.ts'
 import { warn } from '../../support/warnings.ts'
 import type { Dependencies } from '../dependencies/types.ts'
-import { assertionError } from '../fault-report.ts'
 import type { CommandApplication } from '../process/types.ts'
 import type { Application } from './application.ts'
 import { checkOptions, method, type UnderFaultsOptions } from './options.ts'
@@ -51,7 +50,7 @@ export interface FaultTest {
   readonly name: string
   readonly fault: FaultName | null
   readonly timeoutMs: number
-  /** Without `skip`, a fault that applies and never fires fails the test. */
+  /** Without `skip`, a fault that does not apply is listed in a warning. */
   readonly run: (cluster: TestCluster, skip?: (reason: string) => void) => Promise<void>
   /** Like `run`, but resolves with any outcome. */
   readonly execute: (cluster: TestCluster) => Promise<FaultResult>
@@ -100,20 +99,10 @@ export function faultTests(
     const run: FaultTest['run'] = async (cluster, skip) => {
       const { outcome, message, error } = await execute(cluster)
       if (error !== undefined) throw error
-      if (outcome === 'passed') return
-      if (options.strict && outcome !== 'warned' && outcome !== 'inapplicable')
+      if (outcome === 'untested')
         throw Object.assign(new Error(message), { name: 'UntestedFaultError' })
-      if (outcome === 'warned' || outcome === 'incomplete' || fault === null)
-        return warn(`${name}: ${message}`)
-      const option = (['faults', 'include'] as const).find(key => options[key]?.includes(fault))
-      if (option !== undefined)
-        throw assertionError(`${message} If that is expected, remove it from the option ${option}.`)
-      if (options.scenarios?.length) throw assertionError(message)
-      if (skip !== undefined) return skip(message)
-      if (outcome !== 'never-fired') return warn(`${name}: ${message}`)
-      throw assertionError(
-        `${message} If that is expected, add it to the option except: ['${fault}'].`,
-      )
+      if (outcome === 'inapplicable' && skip !== undefined) skip(message)
+      else if (message !== '') warn(`${name}: ${message}`)
     }
     return { name, fault, timeoutMs: runnerTimeoutMs, run, execute }
   })

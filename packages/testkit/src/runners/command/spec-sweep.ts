@@ -16,7 +16,7 @@ import type { RunControls } from '../../checker/sweep/scenario-run.ts'
 import { faultOfScenario, type Selection, selectFaults } from '../../checker/sweep/selection.ts'
 import { type FaultResult, Sweep } from '../../checker/sweep/sweep.ts'
 import { runnerTimeoutMs, type ScenarioFixtures } from '../../checker/sweep/under-faults.ts'
-import { afterOverload, hasNotRun } from '../../checker/sweep/verdict.ts'
+import { afterOverload } from '../../checker/sweep/verdict.ts'
 import type { FaultName } from '../../cluster/fault-api.ts'
 import { realClock } from '../../support/real-clock.ts'
 import { warn } from '../../support/warnings.ts'
@@ -25,6 +25,7 @@ import { ClusterPool } from '../pool.ts'
 import { LoadMonitor, runInParallel } from './parallel-jobs.ts'
 
 export { readSpec } from '../../checker/spec/read-spec.ts'
+export { describeExclusions } from '../../checker/sweep/verdict.ts'
 
 export interface TestReport extends Omit<FaultResult, 'outcome'> {
   /** Null for the run without faults. */
@@ -229,10 +230,7 @@ export class SpecSweep {
     })
     await cleanUp(running)
     await lease.end(result.outcome === 'failed')
-    // As in `test.underFaults`, a fault that the option `faults` lists must fire.
-    const isRequired = fault !== null && this.#spec.options.faults?.includes(fault) === true
-    const outcome = isRequired && hasNotRun(result) ? 'never-fired' : result.outcome
-    return { ...result, outcome, fault, durationMs: realClock.monotonicMs() - startMs }
+    return { ...result, fault, durationMs: realClock.monotonicMs() - startMs }
   }
 
   async #runBody(fixtures: ScenarioFixtures, controls: RunControls): Promise<void> {

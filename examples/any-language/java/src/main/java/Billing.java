@@ -23,6 +23,7 @@ public class Billing {
         "bootstrap.servers", brokers,
         "group.id", "billing",
         "auto.offset.reset", "earliest",
+        "isolation.level", "read_committed",
         "enable.auto.commit", false,
         "key.deserializer", StringDeserializer.class,
         "value.deserializer", StringDeserializer.class);
