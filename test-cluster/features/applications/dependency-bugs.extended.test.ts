@@ -62,7 +62,7 @@ describe.concurrent('worker-crash', { timeout: 120_000 }, () => {
   test.for([
     ['failed', { WORKER: true, BUG: 'killed worker as success' }, /Missing/],
     ['passed', { WORKER: true }, /^$/],
-    ['inapplicable', {}, /no child process/],
+    ['untested', {}, /no child process.*remove it from the option include/s],
   ])('is %s with %j', async ([outcome, env, message], { expect }) => {
     expect(await sweep('worker-crash', forwarder(env), options)).toMatchObject({
       outcome,
