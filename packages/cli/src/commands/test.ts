@@ -16,7 +16,9 @@ interface Options {
   readonly allFaults?: boolean
   readonly bail?: boolean
   readonly junit?: string
-  readonly jobs: number
+  readonly jobs?: number
+  readonly profile: 'full' | 'quick'
+  readonly shard?: string
 }
 
 /** Finds a bad path before the run, and removes the results of an earlier one. */
@@ -57,6 +59,8 @@ async function runSweep(
     bail = false,
     junit,
     jobs,
+    profile,
+    shard,
   }: Options,
 ): Promise<void> {
   const spec = readSpec(file, readText(file))
@@ -69,6 +73,8 @@ async function runSweep(
     runsAll,
     bail,
     jobs,
+    profile,
+    shard,
     signal: interrupt.signal,
     rerun: args => rerunCommand([file, ...(runsAll ? ['--all-faults'] : []), ...args], command),
     onStatus: (fault, status) => screen.setStatus(fault, status),
@@ -81,6 +87,7 @@ async function runSweep(
     ? interruptedVerdict
     : verdictOf(reports, spec.options, only.length > 0)
   screen.printSummary(reports, verdict.text)
+  if (sweep.omission !== null) screen.print(sweep.omission)
   if (verdict.exitCode === exitCodes.done) screen.printSuggestion(sweep.suggestedFaults)
   if (junit !== undefined) writeFileSync(junit, formatJunit(spec.name, reports))
   // An abandoned scenario may still be waiting for its timeout.

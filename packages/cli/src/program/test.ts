@@ -1,10 +1,10 @@
 import { UsageError } from '@trimaran/common/tool'
 import {
   defineCommand,
+  oneOf,
   type OptionSpec,
   repeatable,
   wholeNumber,
-  withDefault,
 } from './define-command.ts'
 
 /** Without this, a user would take "unknown option" to mean that no run is strict. */
@@ -30,9 +30,14 @@ export const test = defineCommand('test', {
     '--scenario <name>': repeatable('run only this scenario, by the name that its failure prints'),
     '--strict': removedStrict,
     '--all-faults': 'add the opt-in faults, except those that the spec must include',
-    '--bail': 'stop at the first failure',
+    '--profile <name>': oneOf(['full', 'quick'], 'quick leaves out the slower faults'),
+    '--shard <n/m>': 'run only one part of the faults, such as 2/3',
+    '--bail': 'run the quick faults first, and stop all jobs at the first failure',
     '--junit <file>': 'write a JUnit XML report',
-    '--jobs <count>': withDefault(1, wholeNumber('faults to run at the same time', 1)),
+    '--jobs <count>': wholeNumber(
+      'faults to run at the same time (default: 4 if they can overlap, or 1)',
+      1,
+    ),
   },
   examples: [
     'trimaran test billing.yaml -- python billing.py',

@@ -22,10 +22,11 @@ export class SweepScreen {
   readonly #output: Output
   readonly #statusLine: StatusLine
   readonly #statuses = new Map<string | null, string>()
+  /** A fault is reported again if its first result was discarded. */
+  readonly #finished = new Set<string | null>()
   readonly #startMs = performance.now()
   #timer: NodeJS.Timeout | undefined
   #testCount = 0
-  #finishedCount = 0
 
   constructor(output: Output) {
     this.#output = output
@@ -34,7 +35,7 @@ export class SweepScreen {
 
   start(name: string, testCount: number): void {
     this.#testCount = testCount
-    this.#print(bold(`Testing ${printable(name)} under ${formatCount(testCount - 1, 'fault')}`))
+    this.print(bold(`Testing ${printable(name)} under ${formatCount(testCount - 1, 'fault')}`))
     const intervalMs = statusIntervalMs[this.#statusLine.isLive ? 'terminal' : 'log']
     this.#timer = setInterval(() => this.#showStatus(), intervalMs)
   }
@@ -45,24 +46,24 @@ export class SweepScreen {
   }
 
   setStatus(fault: string | null, status: string): void {
-    this.#statuses.set(fault, printable(status.split('\n', 1).join()))
+    if (status === '') this.#statuses.delete(fault)
+    else this.#statuses.set(fault, printable(status.split('\n', 1).join()))
   }
 
   printReport({ fault, outcome, message, scenarios, durationMs }: TestReport): void {
-    this.#statuses.delete(fault)
     this.#timer?.refresh()
-    const position = `${++this.#finishedCount}/${this.#testCount}`.padStart(5)
+    const position = `${this.#finished.add(fault).size}/${this.#testCount}`.padStart(5)
     const label = colours[outcome](formatOutcome(outcome).padEnd(12))
     const heading = `${position}  ${label}  ${testName(fault)}`
     if (outcome === 'inapplicable')
-      return this.#print(
+      return this.print(
         `${heading} ${dim(`(${message.replace(/^.*?, because |\.($|\n.*)/gs, '')})`)}`,
       )
     const count = fault === null ? '' : `${formatCount(scenarios.length, 'scenario')}, `
     const hasRun = fault === null || scenarios.length > 0
-    this.#print(hasRun ? `${heading} ${dim(`(${count}${formatDuration(durationMs)})`)}` : heading)
+    this.print(hasRun ? `${heading} ${dim(`(${count}${formatDuration(durationMs)})`)}` : heading)
     // Wrapping would break the rerun command.
-    if (message !== '') this.#print(`\n${message.replaceAll(/^(?=.)/gm, '    ')}\n`)
+    if (message !== '') this.print(`\n${message.replaceAll(/^(?=.)/gm, '    ')}\n`)
   }
 
   printSummary(reports: readonly TestReport[], verdict: string): void {
@@ -70,12 +71,12 @@ export class SweepScreen {
       ([outcome, all]) => `${all.length} ${formatOutcome(outcome)}`,
     )
     const elapsed = formatDuration(performance.now() - this.#startMs)
-    this.#print(`\n${counts.join(', ')} (${elapsed})\n${bold(verdict)}`)
+    this.print(`\n${counts.join(', ')} (${elapsed})\n${bold(verdict)}`)
   }
 
   printSuggestion(faults: readonly string[]): void {
     if (faults.length > 0)
-      this.#print(`Opt-in faults that did not run: ${faults.join(', ')}. Add --all-faults.`)
+      this.print(`Opt-in faults that did not run: ${faults.join(', ')}. Add --all-faults.`)
   }
 
   #showStatus(): void {
@@ -85,10 +86,10 @@ export class SweepScreen {
     const line = `${elapsed}  ${statuses.join('; ')}`
     if (this.#statusLine.isLive)
       this.#statusLine.show(line.slice(0, (this.#output.columns || 80) - 1))
-    else for (const status of statuses) this.#print(`${elapsed}  ${status}`)
+    else for (const status of statuses) this.print(`${elapsed}  ${status}`)
   }
 
-  #print(text: string): void {
+  print(text: string): void {
     this.#statusLine.clear()
     this.#output.write(`${sanitize(text)}\n`)
   }

@@ -1,6 +1,13 @@
 import type { StartClusterOptions } from '../index.ts'
 import { warn } from '../support/warnings.ts'
-import { type ClusterProvider, type Lease, waitTimeoutFor } from './cluster-provider.ts'
+import {
+  acquireTimeoutMs,
+  type ClusterProvider,
+  type Lease,
+  waitTimeoutFor,
+} from './cluster-provider.ts'
+import { hostLimitVariable } from './host/host-process.ts'
+import type { WithCluster } from '../checker/sweep/overlap.ts'
 import type { TestCluster } from '../cluster/test-cluster.ts'
 import type { UnderFaults, WithFaults } from '../checker/sweep/under-faults.ts'
 import { faultTests } from '../assertions.lazy.ts'
@@ -70,7 +77,12 @@ export function clusterTests(
     return Object.assign(withCluster(test), {
       only: withCluster(test.only),
       skip: withCluster(test.skip),
-      underFaults: underFaultsFor(withCluster(test), options, pattern => `filter by ${pattern}`),
+      underFaults: underFaultsFor(
+        withCluster(test),
+        provider,
+        options,
+        text => `filter by ${text}`,
+      ),
     })
   }
   return { test: testWith({}), testWith }
@@ -80,13 +92,49 @@ export function clusterTests(
 export const underFaultsFor =
   (
     test: RunWithCluster,
+    provider: ClusterProvider,
     options: StartClusterOptions,
     rerun: (pattern: string) => string,
   ): UnderFaults =>
   (...args) => {
-    for (const { name, run, timeoutMs } of faultTests(args, options, rerun))
+    const tests = faultTests(args, options, rerun, furtherClusters(provider, options))
+    for (const { name, run, timeoutMs } of tests)
       test(name, ({ cluster }) => run(cluster), timeoutMs)
   }
+
+/** Supplies the clusters of concurrent faults, unless a test can have only one. */
+export function furtherClusters(
+  provider: ClusterProvider,
+  options: StartClusterOptions,
+): WithCluster | undefined {
+  const { ports, directory, tieredStorage } = options
+  // Under a limit, tests that each hold a cluster could wait for a second one forever.
+  if (process.env[hostLimitVariable] || ports || directory || typeof tieredStorage === 'object')
+    return undefined
+  return lendClusters(() => provider.acquire(options), endAndWarn)
+}
+
+export function lendClusters(
+  acquire: () => Promise<Lease>,
+  end: (lease: Lease, hasFailed: boolean) => Promise<unknown>,
+): WithCluster {
+  let starting: Promise<unknown> = Promise.resolve()
+  return async use => {
+    // On a busy machine, clusters that start together make each other's elections time out.
+    const acquiring = starting.then(acquire)
+    starting = Promise.allSettled([acquiring])
+    const lease = await acquiring
+    const using = use(lease.begin(acquireTimeoutMs))
+    await end(
+      lease,
+      await using.then(
+        ({ outcome }) => outcome === 'failed',
+        () => true,
+      ),
+    )
+    return using
+  }
+}
 
 interface LeaseRequest {
   readonly provider: ClusterProvider
@@ -106,10 +154,16 @@ async function runWith(
     const waitMs = waitTimeoutFor(testTimeoutMs) - Math.round(performance.now() - requestedMs)
     await body({ cluster: lease.begin(Math.max(0, waitMs)) })
   } catch (error) {
-    for (const text of await releaseLease(lease, true)) warn(text)
+    await endAndWarn(lease, true)
     throw error
   }
   await endLease(lease, false)
+}
+
+/** The error of a failed test must not be replaced, so its further reports are warnings. */
+async function endAndWarn(lease: Lease, hasFailed: boolean): Promise<void> {
+  if (hasFailed) for (const text of await releaseLease(lease, true)) warn(text)
+  else await endLease(lease, false)
 }
 
 /** Ends the lease, and resolves with the problems that the runner has not reported. */

@@ -251,7 +251,7 @@ export function jestTests(
     const { only, skip, todo } = jest.test
     const variants = { only: variant(only), skip: variant(skip), todo }
     const test = Object.assign(variant(jest.test), variants) as unknown as JestTest
-    const underFaults = underFaultsFor(test, options, pattern => `npx jest -t ${pattern}`)
+    const underFaults = underFaultsFor(test, provider, options, text => `npx jest -t ${text}`)
     return Object.assign(test, { underFaults })
   }
   const hook =

@@ -16,7 +16,7 @@ import { runInThisContext } from 'node:vm'
 import type { StartClusterOptions } from '../index.ts'
 import { warn } from '../support/warnings.ts'
 import { type Lease, openProvider, waitTimeoutFor } from './cluster-provider.ts'
-import { type Fixtures, releaseLease, throwReports } from './cluster-tests.ts'
+import { type Fixtures, furtherClusters, releaseLease, throwReports } from './cluster-tests.ts'
 import type { UnderFaults, WithFaults } from '../checker/sweep/under-faults.ts'
 import { faultTests } from '../assertions.lazy.ts'
 
@@ -147,7 +147,8 @@ export const testWith = (options: StartClusterOptions): WithFaults<NodeTest> => 
     })
   }
   const underFaults: UnderFaults = (...args) => {
-    const tests = faultTests(args, options, pattern => `node --test --test-name-pattern=${pattern}`)
+    const rerun = (pattern: string): string => `node --test --test-name-pattern=${pattern}`
+    const tests = faultTests(args, options, rerun, furtherClusters(provider, options))
     for (const { name, run, timeoutMs: timeout } of tests)
       void define(testAtCallSite(), name, { timeout }, ({ cluster, context }) =>
         run(cluster, reason => context.skip(reason)),

@@ -12,7 +12,7 @@ import {
   openProvider,
   waitTimeoutFor,
 } from './cluster-provider.ts'
-import { endLease, type Fixtures, loadTimeoutMs } from './cluster-tests.ts'
+import { endLease, type Fixtures, furtherClusters, loadTimeoutMs } from './cluster-tests.ts'
 import type { UnderFaults, WithFaults } from '../checker/sweep/under-faults.ts'
 import { faultTests } from '../assertions.lazy.ts'
 
@@ -69,7 +69,8 @@ function withFaults(
   options: StartClusterOptions,
 ): WithFaults<TestAPI<Fixtures>> {
   const underFaults: UnderFaults = (...args) => {
-    const tests = faultTests(args, options, pattern => `npx vitest run -t ${pattern}`)
+    const rerun = (pattern: string): string => `npx vitest run -t ${pattern}`
+    const tests = faultTests(args, options, rerun, furtherClusters(provider, options))
     for (const { name, run, timeoutMs } of tests)
       define(name, ({ cluster, skip }) => run(cluster, skip), timeoutMs)
   }

@@ -31,7 +31,7 @@ export function buildInvocation(
   }
 }
 
-const runnerVariable = /^(VITEST(_.*)?|JEST_WORKER_ID|NODE_TEST_.*|TRIMARAN_TEST_HOST(_OPTIONS)?)$/
+const runnerVariable = /^(VITEST(_.*)?|JEST_WORKER_ID|NODE_TEST_.*|TRIMARAN_TEST_HOST(_.*)?)$/
 /** vitest mirrors `import.meta.env` in variables whose names applications use too. */
 const vitestDefault = /^(NODE_ENV=test|MODE=test|TEST=true|BASE_URL=\/|(DEV|PROD|SSR)=1?)$/
 const inspectorFlag = /(^|\s)--inspect(-brk|-wait)?(=\S*)?(?=\s|$)/g

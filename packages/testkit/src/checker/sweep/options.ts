@@ -4,12 +4,13 @@ import {
   checkOptionsStrictly,
   integer,
   mustBe,
+  oneOf,
   optional,
   reportProblems,
 } from '../../support/arguments.ts'
 import { requireFault } from '../faults/catalog.ts'
 import { scopeRules } from './scope.ts'
-import { faultOfScenario, selectFaults } from './selection.ts'
+import { faultOfScenario, findEmptySelection, isShard } from './selection.ts'
 
 /** The options of `test.underFaults`. */
 export interface UnderFaultsOptions extends FaultScope {
@@ -36,6 +37,15 @@ export interface UnderFaultsOptions extends FaultScope {
    * second run without faults decides.
    */
   readonly repeat?: boolean
+  /**
+   * How many faults run at the same time, each on its own cluster. The default is 1. Raise it only
+   * if the calls of the function share no state, such as a variable, a table or a port.
+   */
+  readonly jobs?: number
+  /** `quick` leaves out the slower default faults. The default is `TRIMARAN_TEST_PROFILE`. */
+  readonly profile?: 'full' | 'quick'
+  /** Runs one part of the faults, such as `2/3`. The default is `TRIMARAN_TEST_SHARD`. */
+  readonly shard?: string
 }
 
 export const method = 'test.underFaults'
@@ -65,6 +75,9 @@ export function checkOptions(options: UnderFaultsOptions): void {
     evidenceTimeoutMs: duration,
     outageMs: duration,
     repeat: flag,
+    jobs: optional(integer('a positive integer', 1)),
+    profile: optional(oneOf(['full', 'quick'])),
+    shard: optional(mustBe("N/M with N from 1 to M, such as '2/3'", isShard)),
     ...scopeRules,
   }
   const hints = { only: 'faults', skip: 'except', timeout: 'timeoutMs', groupId: 'group' } as const
@@ -77,5 +90,6 @@ export function checkOptions(options: UnderFaultsOptions): void {
     ...[...scenarios, ...exceptScenarios].map(faultOfScenario),
   ])
     requireFault(method, name)
-  if (selectFaults(options).running.length === 0) reportProblems(method, ['no fault is selected'])
+  const problem = findEmptySelection(options)
+  if (problem !== null) reportProblems(method, [problem])
 }

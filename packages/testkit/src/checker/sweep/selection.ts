@@ -17,9 +17,49 @@ export interface Selection {
   readonly running: readonly Fault[]
   /** The faults that `--all-faults` adds. */
   readonly further: readonly Fault[]
+  /** The faults that the `quick` profile leaves out. */
+  readonly omitted: readonly Fault[]
   readonly excluded: readonly Fault[]
   readonly requested: readonly FaultName[]
 }
+
+/** The `quick` profile: the faults that expose the most common bugs, and wait for no long timer. */
+const quickFaults: ReadonlySet<FaultName> = new Set([
+  'lost-produce-response',
+  'retriable-produce-error',
+  'fatal-produce-error',
+  'unreplicated-write',
+  'redelivery',
+  'crash-before-commit',
+  'crash-after-commit',
+  'bootstrap-node-down',
+  'aborted-input',
+])
+const usualSeconds = 10
+
+/** Only orders the faults, so it need not be accurate. */
+export const expectedSeconds = ({ name, seconds = usualSeconds }: Fault): number =>
+  quickFaults.has(name) ? 1 : seconds
+
+const parseShard = (shard: string): number[] =>
+  /^([1-9]\d*)\/([1-9]\d*)$/.exec(shard)?.slice(1).map(Number) ?? []
+
+export function isShard(shard: unknown): boolean {
+  const [index = 1, count = 0] = typeof shard === 'string' ? parseShard(shard) : []
+  return index <= count
+}
+
+/** Deals the faults out by duration. Nothing that differs between machines may affect this. */
+function takeShard(selected: readonly Fault[], shard = '1/1'): Fault[] {
+  const [index = 1, count = 1] = parseShard(shard)
+  const longestFirst = selected.toSorted((a, b) => expectedSeconds(b) - expectedSeconds(a))
+  return selected.filter(fault => longestFirst.indexOf(fault) % count === index - 1)
+}
+
+export const describeOmitted = ({ omitted }: Selection): string | null =>
+  omitted.length === 0
+    ? null
+    : `The quick profile leaves out these faults: ${omitted.map(({ name }) => name).join(', ')}.`
 
 export const faultOfScenario = (name: string): string => name.split('/', 1).join()
 
@@ -46,11 +86,30 @@ export function selectFaults(
     ...rerun.filter(fault => !usual.includes(fault)),
   ]
   const complete = faults.filter(fault => usual.includes(fault) || added.includes(fault))
+  const requested = [...(listed ?? []), ...include, ...added.map(({ name }) => name)]
+  const omitted =
+    options.profile === 'quick' && only.length === 0
+      ? complete.filter(({ name }) => !quickFaults.has(name) && !requested.includes(name))
+      : []
+  const selected = only.length > 0 ? rerun : complete.filter(fault => !omitted.includes(fault))
   return {
     complete,
-    running: only.length > 0 ? rerun : complete,
+    running: takeShard(selected, options.shard),
+    omitted,
     further,
     excluded: faults.filter(fault => !allowed.includes(fault) && !rerun.includes(fault)),
-    requested: [...(listed ?? []), ...include, ...added.map(({ name }) => name)],
+    requested,
   }
+}
+
+/** A run without any fault would pass, although it has tested nothing. */
+export function findEmptySelection(
+  options: UnderFaultsOptions,
+  commandLine?: CommandLineSelection,
+): string | null {
+  if (selectFaults(options, commandLine).running.length > 0) return null
+  const { running, omitted } = selectFaults({ ...options, shard: '1/1' }, commandLine)
+  if (running.length > 0)
+    return `the shard ${options.shard} is empty. Use no more shards than faults, which number ${running.length}`
+  return `no fault is selected${omitted.length > 0 ? ' in the quick profile' : ''}`
 }

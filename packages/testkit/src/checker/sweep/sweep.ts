@@ -13,6 +13,7 @@ import { defaultEvidenceTimeoutMs } from '../plan/timing.ts'
 import type { Baseline, Setup } from '../scenario.ts'
 import type { Spec } from '../spec/spec-types.ts'
 import type { UnderFaultsOptions } from './options.ts'
+import { tryOverlap, type WithCluster } from './overlap.ts'
 import {
   type RunFailure,
   type RunOptions,
@@ -58,6 +59,7 @@ interface ActiveTest extends TestRun {
   /** Why the body can be called only once in this test, as far as that is known beforehand. */
   readonly singleRunReason: string | null
   isClusterUsed: boolean
+  readonly body?: RunOptions['body']
 }
 
 interface RunSetup extends Pick<
@@ -86,6 +88,12 @@ const disconnectTimeoutMs = 500
 
 const isLoss = (result: RunResult): result is RunFailure & { readonly violation: 'loss' } =>
   result.outcome === 'failed' && result.violation === 'loss'
+
+/** Withholds the input, so that effects which exist at the first assertion are from another run. */
+const repetitionOf = (baseline: Baseline): RunSetup => ({
+  baseline,
+  awaitsAssertion: baseline.asserts === 'effects' && baseline.inputs.length > 0,
+})
 
 type Expect = { getState?(): { readonly expectedAssertionsNumber?: number | null } } | undefined
 
@@ -133,6 +141,23 @@ export class Sweep {
     }
   }
 
+  /** Call it after the run without faults. Resolves with why faults cannot run concurrently. */
+  async findConflict(withCluster: WithCluster, signal?: AbortSignal): Promise<string | null> {
+    if (this.#plan?.singleRunReason !== null) return 'the test function cannot be repeated'
+    const { baseline } = this.#plan
+    const test = {
+      results: [],
+      singleRunReason: null,
+      isClusterUsed: false,
+      ...(signal && { signal }),
+    }
+    return tryOverlap(baseline, this.#setup.body, body =>
+      withCluster(cluster =>
+        this.#run({ ...test, cluster, body, describeRerun: () => '' }, repetitionOf(baseline)),
+      ),
+    ).catch(error => `a further run failed with "${toError(error).message}"`)
+  }
+
   #explain({ message, exclusions = [] }: Verdict): string {
     if (exclusions.length === 0) return message
     const place = this.#setup.spec ? 'spec' : 'options of test.underFaults'
@@ -176,8 +201,7 @@ export class Sweep {
       if (realClock.monotonicMs() > deadlineMs) return 'it leaves clients connected'
       await sleepFor(realClock, 5)
     }
-    const awaitsAssertion = baseline.asserts === 'effects' && baseline.inputs.length > 0
-    const setup = { baseline, awaitsAssertion }
+    const setup = repetitionOf(baseline)
     const result = await this.#run(test, setup)
     if (result.outcome === 'passed' && result.mayBeStale)
       warn(
@@ -354,8 +378,8 @@ export class Sweep {
     test.isClusterUsed = true
     const name = fault ? scenarioName(fault.name, scenario) : null
     return new ScenarioRun(test.cluster, setup, {
-      ...test,
       body,
+      ...test,
       fault,
       input,
       isSpec: spec !== undefined,

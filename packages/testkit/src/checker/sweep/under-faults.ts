@@ -2,13 +2,18 @@
 import type { FaultName } from '../../cluster/fault-api.ts'
 import type { FixtureCluster, TestCluster } from '../../cluster/test-cluster.ts'
 import { reportProblems } from '../../support/arguments.ts'
+import { testEnvironment } from '../../support/test-environment.ts'
 import { warn } from '../../support/warnings.ts'
 import type { Dependencies } from '../dependencies/types.ts'
+import type { Fault } from '../plan/fault.ts'
 import type { CommandApplication } from '../process/types.ts'
 import type { Application } from './application.ts'
+import { runJobs } from './jobs.ts'
 import { checkOptions, method, type UnderFaultsOptions } from './options.ts'
-import { selectFaults } from './selection.ts'
+import type { WithCluster } from './overlap.ts'
+import { describeOmitted, selectFaults } from './selection.ts'
 import { type FaultResult, Sweep, type SweepSetup } from './sweep.ts'
+import { failed } from './verdict.ts'
 
 export type { UnderFaultsOptions } from './options.ts'
 
@@ -62,15 +67,44 @@ export const runnerTimeoutMs = 24 * 3_600_000
 /** A dot matches any character, and needs no escaping in any shell. */
 const toPattern = (text: string): string => text.replaceAll(/[^\w ,:'-]/g, '.')
 
-/** `rerun` formats the runner's command for a quoted test name pattern. */
+const testName = (title: string, fault: Fault | null): string =>
+  `${title} ${fault === null ? 'without faults' : `under ${fault.name}`}`
+
+const rerunAdvice =
+  (title: string, fault: Fault | null, rerun: (pattern: string) => string) =>
+  (scenario: string | null, needsBaseline: boolean): string => {
+    const pattern =
+      needsBaseline && fault !== null
+        ? `${toPattern(title)} (without faults|under ${fault.name})`
+        : toPattern(testName(title, fault))
+    const advice =
+      scenario === null
+        ? ''
+        : "List the scenario's name in the option scenarios to run only it, or in exceptScenarios to exclude it.\n\n"
+    return `${advice}Rerun this test: ${rerun(`"${pattern}"`)}`
+  }
+
+/** A CI job selects its profile and shard for all tests at once. */
+function withEnvironment(options: UnderFaultsOptions): UnderFaultsOptions {
+  const { TRIMARAN_TEST_PROFILE: profile, TRIMARAN_TEST_SHARD: shard } = testEnvironment.process.env
+  return { ...(profile && { profile }), ...(shard && { shard }), ...options } as UnderFaultsOptions
+}
+
+/**
+ * `rerun` formats the runner's command for a quoted test name pattern. Without `withCluster`, a
+ * test has only its own cluster.
+ */
 export function faultTests(
   [title, ...rest]: Parameters<UnderFaults>,
   { timing }: Pick<SweepSetup, 'timing'>,
   rerun: (pattern: string) => string,
+  withCluster?: WithCluster,
 ): FaultTest[] {
-  const [options, body] = rest.length === 1 ? [{}, rest[0]] : rest
+  const [given, body] = rest.length === 1 ? [{}, rest[0]] : rest
   if (typeof body !== 'function')
     reportProblems(method, ['expected (name, body) or (name, options, body)'])
+  checkOptions(given)
+  const options = withEnvironment(given)
   checkOptions(options)
   const selection = selectFaults(options)
   const sweep = new Sweep({
@@ -80,22 +114,43 @@ export function faultTests(
     body: each => body(each),
     ...(timing && { timing }),
   })
-  return [null, ...selection.running].map(definition => {
-    const fault = definition?.name ?? null
-    const name = `${title} ${fault === null ? 'without faults' : `under ${fault}`}`
-    const describeRerun = (scenario: string | null, needsBaseline: boolean): string => {
-      const pattern =
-        needsBaseline && fault !== null
-          ? `${toPattern(title)} (without faults|under ${fault})`
-          : toPattern(name)
-      const advice =
-        scenario === null
-          ? ''
-          : "List the scenario's name in the option scenarios to run only it, or in exceptScenarios to exclude it.\n\n"
-      return `${advice}Rerun this test: ${rerun(`"${pattern}"`)}`
+  const executeOn = (fault: Fault | null, cluster: TestCluster): Promise<FaultResult> =>
+    sweep.execute(fault, { cluster, describeRerun: rerunAdvice(title, fault, rerun) })
+  const { running } = selection
+  const jobs = Math.min(options.jobs ?? 1, running.length)
+  const runConcurrently = async (): Promise<Map<Fault, FaultResult>> => {
+    const conflict = withCluster
+      ? await sweep.findConflict(withCluster)
+      : 'the option clusters, ports or directory restricts the number of clusters'
+    if (withCluster && conflict === null) {
+      const execute = (fault: Fault): Promise<FaultResult> =>
+        withCluster(cluster => executeOn(fault, cluster)).catch(error => ({
+          ...failed(error),
+          scenarios: [],
+        }))
+      return runJobs(running, { jobs, execute })
     }
-    const execute: FaultTest['execute'] = cluster =>
-      sweep.execute(definition, { cluster, describeRerun })
+    warn(`${title}: the faults run one at a time despite the option jobs, because ${conflict}.`)
+    return new Map()
+  }
+  const omission = describeOmitted(selection)
+  let hasBaseline = false
+  let results = new Map<Fault | null, FaultResult>()
+  return [null, ...running].map((fault, index) => {
+    const name = testName(title, fault)
+    const execute: FaultTest['execute'] = async cluster => {
+      if (omission !== null) warn(omission)
+      // The first fault's test runs all faults, so that no hook of the runner runs in between. A
+      // filter that selects single faults skips the baseline or that test.
+      const runsAll = index === 1 && hasBaseline && jobs > 1
+      hasBaseline = false
+      if (runsAll) results = await runConcurrently()
+      const result = results.get(fault) ?? (await executeOn(fault, cluster))
+      // A runner's retry must run the fault again.
+      results.delete(fault)
+      hasBaseline = fault === null && result.outcome === 'passed'
+      return result
+    }
     const run: FaultTest['run'] = async (cluster, skip) => {
       const { outcome, message, error } = await execute(cluster)
       if (error !== undefined) throw error
@@ -104,6 +159,6 @@ export function faultTests(
       if (outcome === 'inapplicable' && skip !== undefined) skip(message)
       else if (message !== '') warn(`${name}: ${message}`)
     }
-    return { name, fault, timeoutMs: runnerTimeoutMs, run, execute }
+    return { name, fault: fault?.name ?? null, timeoutMs: runnerTimeoutMs, run, execute }
   })
 }

@@ -12,17 +12,26 @@ import {
   sharesEffects,
 } from '../../checker/spec/spec-scenario.ts'
 import type { Spec } from '../../checker/spec/spec-types.ts'
+import { runJobs } from '../../checker/sweep/jobs.ts'
+import type { WithCluster } from '../../checker/sweep/overlap.ts'
 import type { RunControls } from '../../checker/sweep/scenario-run.ts'
-import { faultOfScenario, type Selection, selectFaults } from '../../checker/sweep/selection.ts'
+import {
+  describeOmitted,
+  faultOfScenario,
+  findEmptySelection,
+  isShard,
+  type Selection,
+  selectFaults,
+} from '../../checker/sweep/selection.ts'
 import { type FaultResult, Sweep } from '../../checker/sweep/sweep.ts'
-import { runnerTimeoutMs, type ScenarioFixtures } from '../../checker/sweep/under-faults.ts'
-import { afterOverload } from '../../checker/sweep/verdict.ts'
+import type { ScenarioFixtures } from '../../checker/sweep/under-faults.ts'
 import type { FaultName } from '../../cluster/fault-api.ts'
+import type { TestCluster } from '../../cluster/test-cluster.ts'
 import { realClock } from '../../support/real-clock.ts'
 import { warn } from '../../support/warnings.ts'
 import type { Lease } from '../cluster-provider.ts'
+import { lendClusters } from '../cluster-tests.ts'
 import { ClusterPool } from '../pool.ts'
-import { LoadMonitor, runInParallel } from './parallel-jobs.ts'
 
 export { readSpec } from '../../checker/spec/read-spec.ts'
 export { describeExclusions } from '../../checker/sweep/verdict.ts'
@@ -43,9 +52,13 @@ export interface SweepOptions {
   /** Adds the opt-in faults. */
   readonly runsAll: boolean
   readonly bail: boolean
-  readonly jobs: number
+  /** By default, the spec and a trial decide whether faults run concurrently. */
+  readonly jobs: number | undefined
+  readonly profile: 'full' | 'quick'
+  readonly shard: string | undefined
   readonly signal: AbortSignal
   readonly rerun: (args: readonly string[]) => string
+  /** The status is empty while nothing runs for the fault. */
   readonly onStatus: (fault: FaultName | null, status: string) => void
   readonly onReport: (report: TestReport) => void
 }
@@ -53,6 +66,22 @@ export interface SweepOptions {
 type Executed = TestReport & FaultResult
 
 const leaseAttemptsMax = 5
+/** Scenarios mostly wait, so two cores suffice for this many, even if each starts a JVM. */
+const defaultJobs = 4
+
+/** Anything else in a spec points to state outside the cluster, which scenarios may share. */
+const usesOnlyTopics = ({ reset, dependencies, inputs, expectations }: Spec): boolean =>
+  reset === undefined &&
+  Object.keys(dependencies).length === 0 &&
+  inputs.every(input => 'topic' in input) &&
+  expectations.every(({ output }) => typeof output === 'string')
+
+function findStopReason({ fault, outcome, error }: TestReport, bail: boolean): string | null {
+  if (outcome !== 'failed') return null
+  if (fault === null) return 'The run without faults failed.'
+  if (error instanceof StaleEffectsError) return 'The effects are not reset.'
+  return bail ? `--bail stopped the run after ${fault}.` : null
+}
 
 function requireFaultName(flag: string, name: string): FaultName {
   const names = faults.map(fault => fault.name)
@@ -73,6 +102,7 @@ function checkScenarioName(name: string): void {
 interface Running {
   label: string
   readonly cleanUps: (() => unknown)[]
+  readonly signal: AbortSignal
 }
 
 /** A leftover directory must not change the verdict. */
@@ -87,17 +117,26 @@ export class SpecSweep {
   readonly #selection: Selection
   readonly #sweep: Sweep
   readonly #pool = new ClusterPool()
-  readonly #running = new Map<FaultName | null, Running>()
+  readonly #running = new WeakMap<TestCluster, Running>()
   #sharesEffects: boolean | null = false
-  #leasing: Promise<unknown> = Promise.resolve()
+  readonly #lend = lendClusters(
+    () => this.#leaseWithRetries(),
+    (lease, hasFailed) => lease.end(hasFailed),
+  )
 
   constructor(spec: Spec, options: SweepOptions) {
     this.#spec = spec
     this.#options = options
-    const { scenarios, runsAll } = options
+    const { scenarios, runsAll, profile, shard = '1/1' } = options
     const only = options.only.map(name => requireFaultName('--fault', name))
     for (const name of scenarios) checkScenarioName(name)
-    const given = { ...spec.options, scenarios, repeat: true }
+    if (!isShard(shard))
+      throw new UsageError(`--shard must be N/M with N from 1 to M, such as 2/3, not "${shard}".`)
+    if (runsAll && profile === 'quick')
+      throw new UsageError('--all-faults cannot be combined with --profile quick.')
+    const given = { ...spec.options, scenarios, profile, shard, repeat: true }
+    const problem = findEmptySelection(given, { only, runsAll })
+    if (problem !== null) throw new UsageError(`Nothing to test: ${problem}.`)
     this.#selection = selectFaults(given, { only, runsAll })
     this.#sweep = new Sweep({
       title: spec.name,
@@ -115,69 +154,62 @@ export class SpecSweep {
 
   /** The opt-in faults to suggest, if the command line has not selected any faults. */
   get suggestedFaults(): FaultName[] {
-    const { only, scenarios, runsAll } = this.#options
-    return runsAll || only.length + scenarios.length > 0
+    const { only, scenarios, runsAll, profile } = this.#options
+    return runsAll || profile === 'quick' || only.length + scenarios.length > 0
       ? []
       : this.#selection.further.map(({ name }) => name)
   }
 
+  /** Says which faults the profile leaves out, or is null. */
+  get omission(): string | null {
+    return describeOmitted(this.#selection)
+  }
+
   /** Resolves with a report for every test, including those that did not run. */
   async run(): Promise<TestReport[]> {
-    const { bail, signal, onReport } = this.#options
+    const { bail, jobs, onReport } = this.#options
     const { running } = this.#selection
-    const reports = new Map<Fault | null, TestReport>()
-    let stopReason: string | null = null
-    const load = new LoadMonitor()
-    const suspects = new Map<Fault | null, Executed>()
-    const runTest = async (fault: Fault | null, isParallel = false): Promise<void> => {
-      const { overloadCount } = load
-      const result = stopReason === null && !signal.aborted ? await this.#execute(fault) : null
-      if (result === null || signal.aborted) return
-      const mayBeOverload = load.overloadCount > overloadCount && !result.isProven
-      if (isParallel && result.outcome === 'failed' && mayBeOverload) {
-        warn(
-          `${result.fault} failed while the test cluster was overloaded, and will run again alone.`,
-        )
-        return void suspects.set(fault, result)
-      }
-      const first = suspects.get(fault)
-      const report = first === undefined ? result : afterOverload(result, first)
-      reports.set(fault, report)
+    const stopped = new AbortController()
+    const signal = AbortSignal.any([this.#options.signal, stopped.signal])
+    let message = 'The run was interrupted.'
+    const onResult = (report: Executed): void => {
       onReport(report)
-      if (report.outcome !== 'failed') return
-      if (fault === null) stopReason = 'The run without faults failed.'
-      else if (report.error instanceof StaleEffectsError) stopReason = 'The effects are not reset.'
-      else if (bail) stopReason = `--bail stopped the run after ${fault.name}.`
+      const reason = findStopReason(report, bail)
+      if (reason === null || signal.aborted) return
+      message = reason
+      stopped.abort()
     }
+    const execute = this.#execute.bind(this)
+    const reports = new Map<Fault | null, TestReport>()
     try {
-      await runTest(null)
-      const jobs = this.#jobCount()
-      // The longest faults would otherwise run alone at the end.
-      const queue = running.toSorted((a, b) => (jobs > 1 ? (b.seconds ?? 0) - (a.seconds ?? 0) : 0))
-      await runInParallel(queue, jobs, load, fault => runTest(fault, jobs > 1 && queue.length > 1))
-      for (const fault of suspects.keys()) await runTest(fault)
-      for (const [fault, first] of suspects) {
-        if (reports.has(fault)) continue
-        const report = {
-          ...first,
-          message: `The test cluster was overloaded, and no rerun has confirmed this failure.\n\n${first.message}`,
-        }
-        reports.set(fault, report)
-        onReport(report)
+      const baseline = await execute(null, signal)
+      if (!signal.aborted) {
+        reports.set(null, baseline)
+        onResult(baseline)
       }
+      const count = signal.aborted || running.length === 1 ? 1 : await this.#jobCount(signal)
+      const options = { jobs: count, isIsolated: jobs !== undefined, bail, signal }
+      const results = await runJobs(running, { ...options, execute, onResult })
+      for (const entry of results) reports.set(...entry)
     } finally {
-      load.stop()
       await this.#pool.stop()
     }
-    const message = stopReason ?? 'The run was interrupted.'
     const notRun = { outcome: 'not-run', message, scenarios: [], durationMs: 0 } as const
     return [null, ...running].map(
       fault => reports.get(fault) ?? { ...notRun, fault: fault?.name ?? null },
     )
   }
 
-  #jobCount(): number {
-    const { jobs } = this.#options
+  async #jobCount(signal: AbortSignal): Promise<number> {
+    const { jobs, onStatus } = this.#options
+    if (jobs === undefined) {
+      if (!usesOnlyTopics(this.#spec)) return 1
+      onStatus(null, 'checking whether two runs can overlap')
+      const obstacle = await this.#sweep.findConflict(this.#withCluster(null, signal), signal)
+      if (obstacle !== null && !signal.aborted)
+        warn(`The faults run one at a time, because ${obstacle}. --jobs 1 skips this check.`)
+      return obstacle === null ? defaultJobs : 1
+    }
     if (this.#sharesEffects) {
       warn(
         `The faults run one at a time despite --jobs ${jobs}, because all scenarios see the same effects, and one would hide another's loss. Store the effects in $TEST_DIR, or in a database whose name contains $PORT.`,
@@ -189,13 +221,6 @@ export class SpecSweep {
         '--jobs runs the reset command during other scenarios. If they share a database, the results are wrong.',
       )
     return jobs
-  }
-
-  /** On a busy machine, clusters that start together make each other's elections time out. */
-  #lease(): Promise<Lease> {
-    const leasing = this.#leasing.then(() => this.#leaseWithRetries())
-    this.#leasing = Promise.allSettled([leasing])
-    return leasing
   }
 
   /** A retry can take the cluster of a fault that has ended meanwhile. */
@@ -210,36 +235,44 @@ export class SpecSweep {
     }
   }
 
-  async #execute(definition: Fault | null): Promise<Executed> {
-    const { signal, onStatus, rerun } = this.#options
+  #withCluster(fault: FaultName | null, signal: AbortSignal): WithCluster {
+    return use =>
+      this.#lend(async cluster => {
+        const running: Running = { label: '', cleanUps: [], signal }
+        this.#running.set(cluster, running)
+        return use(cluster).finally(() => cleanUp(running))
+      }).finally(() => this.#options.onStatus(fault, ''))
+  }
+
+  async #execute(definition: Fault | null, signal: AbortSignal): Promise<Executed> {
+    const { onStatus, rerun } = this.#options
     const fault = definition?.name ?? null
     const startMs = realClock.monotonicMs()
-    const running: Running = { label: '', cleanUps: [] }
-    this.#running.set(fault, running)
     onStatus(fault, 'starting the cluster')
-    const lease = await this.#lease()
-    const result = await this.#sweep.execute(definition, {
-      cluster: lease.begin(runnerTimeoutMs),
-      signal,
-      onScenario: position => (running.label = `${position}: `),
-      onStep: step => onStatus(fault, step),
-      describeRerun: scenario =>
-        scenario === null
-          ? `Rerun this test: ${rerun([])}`
-          : `To exclude it, add to the spec: exceptScenarios: [${JSON.stringify(scenario)}]\n\nRerun this test: ${rerun(['--scenario', scenario])}`,
-    })
-    await cleanUp(running)
-    await lease.end(result.outcome === 'failed')
+    const withCluster = this.#withCluster(fault, signal)
+    const result = await withCluster(cluster =>
+      this.#sweep.execute(definition, {
+        cluster,
+        signal,
+        onScenario: position =>
+          (must(this.#running.get(cluster), 'no job').label = `${position}: `),
+        onStep: step => onStatus(fault, step),
+        describeRerun: scenario =>
+          scenario === null
+            ? `Rerun this test: ${rerun([])}`
+            : `To exclude it, add to the spec: exceptScenarios: [${JSON.stringify(scenario)}]\n\nRerun this test: ${rerun(['--scenario', scenario])}`,
+      }),
+    )
     return { ...result, fault, durationMs: realClock.monotonicMs() - startMs }
   }
 
   async #runBody(fixtures: ScenarioFixtures, controls: RunControls): Promise<void> {
-    const { command, jobs, onStatus } = this.#options
-    const running = must(this.#running.get(fixtures.fault), 'the test is not running')
+    const { command, jobs = 1, onStatus } = this.#options
+    const running = must(this.#running.get(fixtures.cluster), 'the test is not running')
     await cleanUp(running)
     const ended = new AbortController()
     running.cleanUps.push(() => ended.abort())
-    const signal = AbortSignal.any([this.#options.signal, ended.signal])
+    const signal = AbortSignal.any([running.signal, ended.signal])
     signal.throwIfAborted()
     const options: ScenarioOptions = {
       mayPollSlowly: fixtures.fault !== null,

@@ -11,6 +11,8 @@ import { type SerializedError, deserializeError } from './host-protocol.ts'
  */
 export const hostAddressVariable = 'TRIMARAN_TEST_HOST'
 export const hostOptionsVariable = 'TRIMARAN_TEST_HOST_OPTIONS'
+/** Set in test workers if the host limits the number of clusters. */
+export const hostLimitVariable = 'TRIMARAN_TEST_HOST_LIMIT'
 
 /**
  * Options for the host process: the cluster to start in advance, and the maximum number of
@@ -50,8 +52,10 @@ export async function startHost(options: HostOptions = {}): Promise<() => Promis
   host.unref()
   host.channel?.unref()
   process.env[hostAddressVariable] = address
+  if (options.clusters !== undefined) process.env[hostLimitVariable] = String(options.clusters)
   return async () => {
-    if (process.env[hostAddressVariable] === address) delete process.env[hostAddressVariable]
+    if (process.env[hostAddressVariable] === address)
+      for (const name of [hostAddressVariable, hostLimitVariable]) delete process.env[name]
     host.ref()
     host.disconnect()
     await exited
