@@ -1,39 +1,18 @@
 /** Converts the keys and values of records between JSON and the registry's wire format. */
-import { readFileSync } from 'node:fs'
-import { extname } from 'node:path'
-import { decodeTextFile } from '@trimaran/common/text-file'
-import {
-  type DecodeOptions,
-  type ParsedSchema,
-  SchemaError,
-  type SchemaType,
-} from '@trimaran/schema/format'
+import { type DecodeOptions, type ParsedSchema, SchemaError } from '@trimaran/schema/format'
 import { parseSchema } from '@trimaran/schema/parse'
 import { decoderInput, type Frame, idPrefixBytes, writeFrame } from '@trimaran/schema/wire-format'
-import type { RegistryClient, SchemaContent, SchemaName } from './rest-client.ts'
+import type { RegistryClient, SchemaName } from './rest-client.ts'
+import { loadSchemaFile, registerSchemaFile, type SchemaFile } from './schema-files.ts'
+
+export { decodeSchemaFile, schemaTypeOfFile } from './schema-files.ts'
 
 /** A topic has few schemas, and a typical parsed schema uses about 10 KB. */
 const cachedSchemasMax = 200
 
-const typesByExtension = new Map<string, SchemaType>([
-  ['.avsc', 'AVRO'],
-  ['.proto', 'PROTOBUF'],
-  ['.json', 'JSON'],
-])
-
-export const schemaTypeOfFile = (file: string): SchemaType | undefined =>
-  typesByExtension.get(extname(file).toLowerCase())
-
-/**
- * Normalizes line endings. Some registries compare the text, so a checkout with CRLF would register
- * a new version. A CR alone does not end a Protobuf comment, which would hide the rest of the file.
- */
-export const decodeSchemaFile: typeof decodeTextFile = (...args) =>
-  decodeTextFile(...args).replaceAll(/\r\n?/g, '\n')
-
-/** Encodes JSON with the schema in a file, which has no references. */
+/** Encodes JSON with the schema in a file, which may refer to neighboring files. */
 export class FileSchema {
-  readonly #content: SchemaContent
+  readonly #file: SchemaFile
   readonly #schema: ParsedSchema
   readonly #messageName: string | undefined
   /** Until the schema is registered, encoding only validates a value and shows its size. */
@@ -41,16 +20,8 @@ export class FileSchema {
 
   /** @throws SchemaError */
   constructor(file: string, messageName?: string) {
-    const schemaType = schemaTypeOfFile(file)
-    if (schemaType === undefined) throw new SchemaError('it is not an .avsc, .proto or .json file')
-    let text: string
-    try {
-      text = decodeSchemaFile(readFileSync(file))
-    } catch (error) {
-      throw new SchemaError(`it cannot be read: ${(error as Error).message}`)
-    }
-    this.#content = { schemaType, schema: text, references: [] }
-    this.#schema = parseSchema(schemaType, { text, references: [] })
+    this.#file = loadSchemaFile(file)
+    this.#schema = this.#file.schema
     this.#messageName = messageName
     if (messageName === undefined) return
     if (this.#schema.requireMessage === undefined)
@@ -58,12 +29,19 @@ export class FileSchema {
     this.#schema.requireMessage(messageName)
   }
 
-  /** An encoded key decides its partition, so each registry must assign the same ID. */
+  /**
+   * An encoded key decides its partition, so the first ID must be valid in each registry. After a
+   * test cluster's reset, a schema with references gets a new ID, but its old one still resolves.
+   */
   async register(registry: RegistryClient, subject: string): Promise<void> {
-    const { id } = await registry.register(subject, this.#content)
-    if (this.#id !== 0 && id !== this.#id)
+    const { id } = await registerSchemaFile(registry, subject, this.#file)
+    this.#id ||= id
+    if (id === this.#id) return
+    const [first, current] = await Promise.all(
+      [this.#id, id].map(each => registry.schema({ by: 'id', name: String(each) })),
+    )
+    if (first?.schema !== current?.schema)
       throw new SchemaError(`the schema of ${subject} had ID ${this.#id}, but now has ID ${id}`)
-    this.#id = id
   }
 
   /** @throws SchemaError */

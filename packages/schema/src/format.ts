@@ -20,6 +20,22 @@ export class SchemaError extends Error {
   override readonly name = 'SchemaError'
 }
 
+/**
+ * A schema uses a definition that none of its references has. A caller that does not get references
+ * from a registry follows `problem` with its own advice.
+ */
+export class MissingReferenceError extends SchemaError {
+  /** The name that the reference must have. */
+  readonly referenceName: string
+  readonly problem: string
+
+  constructor(referenceName: string, problem: string, fix: string) {
+    super(`${problem}; ${fix}`)
+    this.referenceName = referenceName
+    this.problem = problem
+  }
+}
+
 export interface SchemaSource {
   readonly text: string
   /**

@@ -1,6 +1,6 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { partitionForKey } from '@trimaran/client'
 import { httpTransport, RegistryClient } from '@trimaran/registry/rest-client'
@@ -35,13 +35,38 @@ message Order {
   map<string, uint64> sums = 3;
   google.protobuf.Int64Value limit = 4;
 }`,
+  'shop/v1/sale.proto': `syntax = "proto3";
+import "options/absent.proto";
+import "shop/v1/line.proto";
+import "common/money.proto";
+message Sale { Line line = 1; Money total = 2; }`,
+  'shop/v1/line.proto': `syntax = "proto3";
+import "common/money.proto";
+message Line { Money price = 1; }`,
+  'common/money.proto': 'syntax = "proto3"; message Money { int32 cents = 1; }',
+  'sale.avsc': avro('shop.Sale', { name: 'line', type: 'Line' }, { name: 'total', type: 'Money' }),
+  'item.avsc': avro('shop.Line', { name: 'price', type: 'shop.Money' }),
+  'bank.avsc': avro('bank.Money', id),
+  'cents.avsc': avro('shop.Money', { name: 'cents', type: 'int' }),
+  'sale.json': JSON.stringify({
+    properties: { line: { $ref: 'common/line.json' }, total: { $ref: 'urn:shop:money' } },
+  }),
+  'common/line.json': '{ "properties": { "price": { "$ref": "../cents.json#" } } }',
+  'cents.json': '{ "$id": "urn:shop:money", "properties": { "cents": { "type": "integer" } } }',
+  'lost.proto': 'syntax = "proto3"; import "absent.proto"; message Lost { Absent a = 1; }',
+  'lost.avsc': avro('Lost', { name: 'a', type: 'Absent' }),
+  'lost.json': '{ "$ref": "https://example.com/absent.json" }',
+  'hen.json': '{ "items": { "$ref": "egg.json" } }',
+  'egg.json': '{ "items": { "$ref": "hen.json" } }',
 }
 const directory = mkdtempSync(join(tmpdir(), 'spec-schemas-'))
 let cluster: LocalCluster
 
 beforeAll(async () => {
-  for (const [name, text] of Object.entries(files))
+  for (const [name, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(directory, name)), { recursive: true })
     writeFileSync(join(directory, name), `\ufeff${text.replaceAll('\n', '\r\n')}`)
+  }
   cluster = await startCluster({ nodes: 1, registry: true, config: { 'num.partitions': 3 } })
 })
 afterAll(async () => {
@@ -90,6 +115,20 @@ test.each([
     cluster.assert.atLeastOnce('orders', [{ value: { id: BigInt(long) - 1n } }]),
   ).rejects.toThrow(`id: ${long}`)
 })
+
+test.each(['shop/v1/sale.proto', 'sale.avsc', 'sale.json'])(
+  '%s is registered with the files that it refers to',
+  async file => {
+    const value = { line: { price: { cents: 2 } }, total: { cents: 3 } }
+    const spec = read(`schema: ${file}`, JSON.stringify({ value }))
+    const [first] = await writeInput(spec)
+    expect((await writeInput(spec))[0].bytes).toEqual(first.bytes)
+    await cluster.assert.exactlyOnce('orders', [{ value }])
+    expect(() => read(`schema: ${file}`, '{ value: { line: { price: { cents: a } } } }')).toThrow(
+      /does not match.*cents/,
+    )
+  },
+)
 
 test("output is decoded with the application's version, and plain JSON does not match", async () => {
   await writeInput(read('schema: order.avsc'))
@@ -168,6 +207,10 @@ test.each([
   ['schema: order.avsc', '{ value: { id: 9223372036854775808 } }', /:2:.*64-bit integer/],
   ['keySchema: key.avsc', '{ key: a }', /:2:.*key does not match/],
   ['schema: missing.avsc', undefined, /:1:.*cannot use missing.avsc: it cannot be read/],
+  ['schema: lost.proto', undefined, /import "absent.proto" is not in the file's folder/],
+  ['schema: lost.avsc', undefined, /"Absent"; define it in this file, or in another .avsc file/],
+  ['schema: lost.json', undefined, /cannot be resolved; use the relative path of a file/],
+  ['schema: hen.json', undefined, /in egg.json, its reference to hen.json forms a cycle/],
   ['schema: order.txt', undefined, /:1:.*not an .avsc, .proto or .json file/],
   ['schema: { file: shop.proto, message: Ordr }', undefined, /:1:.*has no message Ordr/],
   ['schema: { file: order.avsc, message: Order }', undefined, /:1:.*only to Protobuf/],

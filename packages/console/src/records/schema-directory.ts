@@ -4,7 +4,7 @@ import { readdir, readFile, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { formatSize } from '@trimaran/diagnostics/format'
 import { decodeSchemaFile } from '@trimaran/registry/record-schemas'
-import { SchemaError, type SchemaSource } from '@trimaran/schema/format'
+import { MissingReferenceError, SchemaError, type SchemaSource } from '@trimaran/schema/format'
 import { parseDescriptorSet } from '@trimaran/schema/protobuf-decoder'
 import { ElementBudget } from '@trimaran/schema/protobuf-limits'
 import { parseFile } from '@trimaran/schema/protobuf-parser'
@@ -41,9 +41,18 @@ async function loadFile(directory: string, file: string): Promise<Schema> {
   if (/\.(?:desc|binpb)$/.test(file))
     return { format: 'protobuf', files: parseDescriptorSet(bytes) }
   const text = decodeSchemaFile(bytes, file, schemaError)
-  return file.endsWith('.avsc')
-    ? parseRecordSchema('AVRO', text, [])
-    : parseRecordSchema('PROTOBUF', text, await readImports(directory, file, text))
+  const isAvro = file.endsWith('.avsc')
+  try {
+    return isAvro
+      ? parseRecordSchema('AVRO', text, [])
+      : parseRecordSchema('PROTOBUF', text, await readImports(directory, file, text))
+  } catch (error) {
+    if (!(error instanceof MissingReferenceError)) throw error
+    const fix = isAvro
+      ? `define it in ${file}`
+      : `add ${error.referenceName.slice(0, 200)} to console.schema.dir`
+    throw new SchemaError(`${error.problem}; ${fix}`, { cause: error })
+  }
 }
 
 async function readSchemaFile(directory: string, file: string): Promise<Buffer> {

@@ -278,6 +278,11 @@ const importChain = Array.from({ length: 51 }, (_, at) => [
 ])
 
 test.each([
+  [
+    /add b.proto to console.schema.dir/,
+    { '2.proto': 'import "b.proto"; message A { optional B b = 1; }' },
+  ],
+  [/"B"; define it in 1.avsc/, { '1.avsc': '["null", "B"]' }],
   [/2.proto is invalid: .*line 1/, { '2.proto': 'message {' }],
   [/2.proto has an import with "\.\."/, { '2.proto': 'import "shop/../3.proto";' }],
   [/2.proto is larger than 1 MB/, { '2.proto': ' '.repeat(1_000_001) }],

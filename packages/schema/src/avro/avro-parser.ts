@@ -2,7 +2,7 @@
  * Parses Avro schemas by the rules of Apache Avro's Java library, which Confluent's registry uses.
  * The Avro libraries for Node compile schemas into code, which is unsafe for untrusted input.
  */
-import { schemaDepthMax, SchemaError } from '../format.ts'
+import { MissingReferenceError, schemaDepthMax, SchemaError } from '../format.ts'
 import { JsonNumber, type JsonObject, type JsonValue, parseJson } from '../json-text.ts'
 import type { LimitCounter } from '../limit-counter.ts'
 import { readDefault, validateDefaults } from './avro-defaults.ts'
@@ -250,10 +250,11 @@ class AvroParser {
       this.#hasForwardReferences = true
       return later
     }
-    const fix = [...namedKinds, 'array', 'map'].includes(name)
-      ? `nest the definition, as in "type": {"type": "${name}", …}`
-      : 'define it, or add a reference to the schema that does'
-    throw new SchemaError(`${location} uses the undefined type ${describeValue(name)}; ${fix}`)
+    const problem = `${location} uses the undefined type ${describeValue(name)}`
+    if ([...namedKinds, 'array', 'map'].includes(name))
+      throw new SchemaError(`${problem}; nest the definition, as in "type": {"type": "${name}", …}`)
+    const fix = 'define it, or add a reference to the schema that does'
+    throw new MissingReferenceError(fullName, problem, fix)
   }
 
   #union(json: readonly JsonValue[], scope: Scope): AvroType {

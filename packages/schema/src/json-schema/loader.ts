@@ -1,5 +1,5 @@
 /** Validates schema documents and resolves their references, without any I/O. */
-import { SchemaError } from '../format.ts'
+import { MissingReferenceError, SchemaError } from '../format.ts'
 import type { JsonObject, JsonValue } from '../json-text.ts'
 import { Budget } from './budget.ts'
 import { annotations, type Draft, draftOf, isSchema, type Syntax, syntaxOf } from './keywords.ts'
@@ -139,14 +139,13 @@ class Loader {
     const [path, fragment] = splitUri(uri)
     const target = this.#resolve(path, fragment, node.resource) ?? null
     if (target === null && !node.resource.isRegistered) {
+      const problem = `${keyword} ${excerpt(uri)} at ${node.location} cannot be resolved`
+      if (path === '' || this.#findResource(path, node.resource) !== undefined)
+        throw new SchemaError(`${problem}; correct it or add the missing definition`)
       const fix =
-        path === '' || this.#findResource(path, node.resource) !== undefined
-          ? 'correct it or add the missing definition'
-          : `register the target and add a reference named ${excerpt(path)}, ` +
-            'because URLs are never fetched'
-      throw new SchemaError(
-        `${keyword} ${excerpt(uri)} at ${node.location} cannot be resolved; ${fix}`,
-      )
+        `register the target and add a reference named ${excerpt(path)}, ` +
+        'because URLs are never fetched'
+      throw new MissingReferenceError(path, problem, fix)
     }
     const isDynamic = keyword !== '$ref' && target?.resource.dynamicAnchors.has(fragment) === true
     node.references.push({ uri, target, dynamicAnchor: isDynamic ? fragment : null })

@@ -10,7 +10,7 @@ import {
   type FileDescriptorProto,
   FileDescriptorProtoSchema,
 } from '@bufbuild/protobuf/wkt'
-import { SchemaError } from '../format.ts'
+import { MissingReferenceError, SchemaError } from '../format.ts'
 import { builtInFile, sharedFile } from './built-ins.ts'
 import { defaultJsonName, importsOf, isSet, qualify, scopesOf, setImports } from './descriptors.ts'
 import { orSchemaError } from './errors.ts'
@@ -119,12 +119,7 @@ function createLookup(
   missingImport: string | undefined,
 ): Lookup {
   const resolve = symbols.resolver(visibleFiles, isStrict)
-  const explain = (name: string, scope: string, kinds: readonly SymbolKind[]): string => {
-    const near = symbols.resolver(visibleFiles, false)(name, scope, ['message', 'enum'])
-    if (near === undefined)
-      return missingImport === undefined
-        ? 'is undefined'
-        : `is undefined; add a reference for the import "${missingImport.slice(0, 200)}"`
+  const explain = (near: Definition, kinds: readonly SymbolKind[]): string => {
     if (!kinds.includes(near.kind)) return 'is not a message'
     return near.files.some(file => visibleFiles.has(file))
       ? `is shadowed by a name in an inner scope; write .${near.fullName}`
@@ -133,9 +128,12 @@ function createLookup(
   return (name, kinds, { scope, user, isEssential }) => {
     const found = resolve(name, scope, kinds)
     if (found !== undefined || !(isStrict || isEssential)) return found
-    throw new SchemaError(
-      `the type ${name} of ${qualify(scope, user)} ${explain(name, scope, kinds)}`,
-    )
+    const subject = `the type ${name} of ${qualify(scope, user)}`
+    const near = symbols.resolver(visibleFiles, false)(name, scope, ['message', 'enum'])
+    if (near !== undefined) throw new SchemaError(`${subject} ${explain(near, kinds)}`)
+    if (missingImport === undefined) throw new SchemaError(`${subject} is undefined`)
+    const fix = `add a reference for the import "${missingImport.slice(0, 200)}"`
+    throw new MissingReferenceError(missingImport, `${subject} is undefined`, fix)
   }
 }
 

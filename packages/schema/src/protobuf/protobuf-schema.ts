@@ -1,11 +1,14 @@
 /** The Protobuf implementation of `ParsedSchema`. */
 import { type ParsedSchema, SchemaError, type SchemaSource } from '../format.ts'
+import { builtInFile } from './built-ins.ts'
 import { findIncompatibilities } from './compatibility.ts'
 import { compile } from './compiler.ts'
 import { messageAt, protobufToJson, readMessageIndexes } from './decoder.ts'
 import { findMessage, jsonToProtobuf, labelIfAmbiguous } from './encoder.ts'
+import { ElementBudget } from './limits.ts'
 import type { ProtobufSchema } from './linker.ts'
 import { messageIndexKey } from './message-indexes.ts'
+import { parseFile } from './parser.ts'
 import { serializeFile } from './serialized.ts'
 
 export interface ParsedProtobuf extends ParsedSchema {
@@ -14,6 +17,10 @@ export interface ParsedProtobuf extends ParsedSchema {
 }
 
 const isProtobuf = (schema: ParsedSchema): schema is ParsedProtobuf => schema.type === 'PROTOBUF'
+
+/** Returns the paths that source text imports, without the built-in files. */
+export const listImports = (text: string): string[] =>
+  parseFile(text, new ElementBudget(), false).proto.dependency.filter(path => !builtInFile(path))
 
 /** The schema and each of its references can be source text or a base64 file descriptor. */
 export function parseProtobuf(source: SchemaSource): ParsedProtobuf {
