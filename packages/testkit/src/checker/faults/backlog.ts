@@ -1,4 +1,5 @@
 /** Disturbs an application in a backlog, when its queues and buffers are full. */
+import { must } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import type { Response } from '../../cluster/requests/exchange.ts'
 import { errorResponse } from '../../scripts.lazy.ts'
@@ -103,9 +104,8 @@ const withBurst =
     durationMsOf?: (facts: Facts) => number | undefined,
   ): Variant['plan'] =>
   facts => {
-    const backlog = facts.inputPlans?.backlogOf(facts) ?? 'there is no spec'
-    if (typeof backlog === 'string')
-      return { reason: backlog, fix: 'It needs a single input with a count, and derived output' }
+    const backlog = must(facts.inputPlans, 'there is no spec').backlogOf(facts)
+    if ('reason' in backlog) return backlog
     const placed = place(facts)
     const input = backlog.input(timing, durationMsOf?.(facts))
     return placed ? [{ ...placed, label, input, isCalibration: timing === 'growing' }] : []

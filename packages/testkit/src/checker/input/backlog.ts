@@ -1,21 +1,25 @@
 /** Gives the application as many records at once as it can process in about half a minute. */
 import { must } from '@trimaran/common'
+import { splitPath, withField } from '../../cluster/records/pattern-index.ts'
 import { currentWatch } from '../assertions/output-watch.ts'
-import type { Facts } from '../plan/fault.ts'
+import type { Facts, Skip } from '../plan/fault.ts'
 import { channelOf } from '../scenario.ts'
+import { hasFinalValues, keyPathOf, keysInInput } from './copy-input.ts'
 import { multiplyInput } from './multiply-input.ts'
+import { fieldAt } from '../spec/derive-items.ts'
 import { rejectStaleEffects } from '../spec/effects.ts'
 import {
   type InputChange,
   canRepartition,
   inFirstPartition,
+  isDerived,
   writeRecords,
 } from './input-scenario.ts'
 import { isOrdered, type PlacedRecord, placeRecords } from '../spec/partitioning.ts'
 import type { SpecRun } from './spec-run.ts'
 import { rejectRedeliveryLoop } from './rebalance-loops.ts'
 import type { ScenarioContext } from '../spec/scenario-context.ts'
-import type { Input, Spec } from '../spec/spec-types.ts'
+import type { Expectation, Input, Spec } from '../spec/spec-types.ts'
 
 /** A burst of records outlasts the 30 s session of kafkajs and kafka-go. */
 const targetMs = { records: 35_000, calls: 10_000, disrupted: 8000 }
@@ -36,12 +40,37 @@ export type BurstTiming = 'growing' | 'at startup' | 'during a stall' | 'during 
 
 const inputOf = ({ inputs }: Spec): Input => must(inputs[0], 'the spec has no input')
 
+/** A cache or compaction may remove all records of a deleted key. */
+const mustAppear = (expectation: Expectation, item: unknown): boolean =>
+  !hasFinalValues(expectation) || fieldAt(item, 'value') !== null
+
+/** Unless the copies have the values of the spec's own keys, each of their keys must only appear. */
+function expectCopies(expectation: Expectation, haveSameValues: boolean): Expectation[] {
+  const { items, guarantees } = expectation
+  // Any retried call of a copy can change its values, not only the last one.
+  if (haveSameValues)
+    return [{ ...expectation, items: items.map(({ item }) => ({ item, source: null })) }]
+  const path = keyPathOf(expectation)
+  const keys = items
+    .filter(({ item, source }) => source !== null && mustAppear(expectation, item))
+    .map(({ item }) => ({
+      item: withField({}, splitPath(path), fieldAt(item, path)),
+      source: null,
+    }))
+  const { timeoutMs } = guarantees[0]?.options ?? {}
+  const options = { allowOthers: true, ...(timeoutMs && { timeoutMs }) }
+  return [
+    { ...expectation, items: items.filter(({ source }) => source === null) },
+    { ...expectation, guarantees: [{ kind: 'atLeastOnce', options }], items: keys },
+  ]
+}
+
 /** Resolves with false if the output stops growing before it is complete. */
 async function drain({ expectations }: Spec, run: SpecRun): Promise<boolean> {
   const { cluster, context, caller } = run.parts
   const watch = must(currentWatch(cluster), 'no scenario is running')
   for (const expectation of expectations) {
-    const { expected } = caller.owed(expectation)
+    const expected = caller.owed(expectation).expected.filter(each => mustAppear(expectation, each))
     const mayBeLate = expectation.guarantees.some(({ options }) => options.timeoutMs !== undefined)
     let missing = expected.length
     await run.pollOutput(expectation.output, expected, async countMissing => {
@@ -67,6 +96,7 @@ class Backlog {
   readonly #ownCount: number
   /** Measured by the first scenario, for those that follow. */
   #recordsPerMs = 0
+  #copiesHaveSameValues = false
   readonly #commitsAllInput: boolean
 
   constructor(spec: Spec, extended: Spec, commitsAllInput: boolean) {
@@ -127,10 +157,26 @@ class Backlog {
       )
       size = Math.min(size * growthMax, Math.ceil(this.#recordsPerMs * burstMs))
       sent = end
+      this.#copiesHaveSameValues ||= await this.#hasValuesOfFirstCopy(run)
+      spec = this.#upTo(end)
     }
     if (isDrained && timing === 'growing' && this.#commitsAllInput && 'topic' in input)
       await rejectRedeliveryLoop(run, input.topic, performance.now() - startMs)
     return spec
+  }
+
+  /** A count is the same for each copy of the input, but a sum of IDs is not. */
+  async #hasValuesOfFirstCopy(run: SpecRun): Promise<boolean> {
+    const last = inputOf(this.#extended).records[2 * this.#ownCount - 1]
+    let missing = 0
+    for (const each of this.#extended.expectations.filter(hasFinalValues)) {
+      const items = each.items.filter(
+        ({ item, source }) => source === last && mustAppear(each, item),
+      )
+      const expected = items.map(({ item }) => item)
+      await run.pollOutput(each.output, expected, async count => void (missing += await count()))
+    }
+    return missing === 0
   }
 
   #disruptedSpec(durationMs: number = targetMs.disrupted): Spec {
@@ -166,7 +212,8 @@ class Backlog {
     const spec = this.#extended
     if ('topic' in input)
       return writeRecords(cluster, input.topic, this.#skew(placeRecords(spec, input)))
-    const isConcurrent = 'url' in input.target && !spec.expectations.some(isOrdered)
+    const isConcurrent =
+      'url' in input.target && isDerived(spec) && !spec.expectations.some(isOrdered)
     return caller.send(input, async (items, deliver) => {
       const queue = items.values()
       const work = async (): Promise<void> => {
@@ -183,29 +230,30 @@ class Backlog {
   #upTo(count: number): Spec {
     const spec = this.#extended
     const records = inputOf(spec).records.slice(0, count)
-    const sources = new Set<unknown>(records)
+    const sources = new Set<unknown>([null, ...records])
     return {
       ...spec,
       inputs: [{ ...inputOf(spec), records }],
-      expectations: spec.expectations.map(each => ({
-        ...each,
-        items: each.items.filter(({ source }) => sources.has(source)),
-      })),
+      expectations: spec.expectations.flatMap(each => {
+        const due = { ...each, items: each.items.filter(({ source }) => sources.has(source)) }
+        return hasFinalValues(each) ? expectCopies(due, this.#copiesHaveSameValues) : due
+      }),
     }
   }
 }
 
-const backlogs = new WeakMap<Spec, Backlog | string>()
+const backlogs = new WeakMap<Spec, Backlog | Skip>()
 
 /** Returns the backlog that all scenarios of a spec share, or why there is none. */
-export function backlogOf(facts: Facts): Pick<Backlog, 'input'> | string {
-  const spec = must(facts.spec, 'there is no spec')
-  if (!backlogs.has(spec)) {
+export function backlogOf({ spec: given, commitsAllInput }: Facts): Pick<Backlog, 'input'> | Skip {
+  return backlogs.getOrInsertComputed(must(given, 'there is no spec'), spec => {
+    const hasNoKeys = spec.inputs.every(input => keysInInput(spec, input).size === 0)
+    if (hasNoKeys && spec.expectations.every(hasFinalValues))
+      return { reason: 'no expected key is in the input, so any added record may change its value' }
     const extended = multiplyInput(spec)
-    backlogs.set(
-      spec,
-      typeof extended === 'string' ? extended : new Backlog(spec, extended, facts.commitsAllInput),
-    )
-  }
-  return must(backlogs.get(spec), 'the backlog was just stored')
+    const fix = 'It needs a single input with a count, and derived output or final values'
+    return typeof extended === 'string'
+      ? { reason: extended, fix }
+      : new Backlog(spec, extended, commitsAllInput)
+  })
 }

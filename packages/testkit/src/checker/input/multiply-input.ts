@@ -3,8 +3,9 @@ import { ClusterError, must } from '@trimaran/common'
 import { UsageError } from '@trimaran/common/tool'
 import type { NewRecord } from '../../cluster/records/record.ts'
 import { fingerprint, isStruct } from '../../cluster/records/fingerprint.ts'
+import { copyInput, hasFinalValues, idField } from './copy-input.ts'
 import { isDerived, sizeOf } from './input-scenario.ts'
-import type { Spec, Template } from '../spec/spec-types.ts'
+import type { Input, Spec, Template } from '../spec/spec-types.ts'
 
 const addedRecordsMax = 5000
 /** Keeps effects that contain their records well below the limit of a command's output. */
@@ -13,8 +14,6 @@ const addedBytesMax = 2_000_000
 const runLength = 4
 /** Matches 7 and order-1-7, but not a date or a UUID. */
 const numberedId = /^(|[a-z]+(?:[-_][a-z]+)*(?:[-_]\d{1,3})*[-_]?)([1-9]\d{0,8})$/i
-/** Other numbers, such as a month, may have a limited range. */
-const idField = /(?:^|[-_])(?:id|Id|ID)$|[a-z]I[dD]$/
 
 /** Records that differ only in a numbered ID show that it may take further numbers. */
 function templatesByField(records: readonly NewRecord[], name: string): Map<NewRecord, Template> {
@@ -37,8 +36,7 @@ function templatesByField(records: readonly NewRecord[], name: string): Map<NewR
   )
 }
 
-function extend(spec: Spec, templates: ReadonlyMap<NewRecord, Template>): Spec | string {
-  const input = must(spec.inputs[0], 'the spec has no input')
+function extend(spec: Spec, input: Input, templates: Input['templates']): Spec | string {
   const entries = [...templates]
   const originals = new Map<NewRecord, NewRecord>()
   for (let at = 0, bytes = 0; at < addedRecordsMax && bytes < addedBytesMax; at++) {
@@ -59,23 +57,33 @@ function extend(spec: Spec, templates: ReadonlyMap<NewRecord, Template>): Spec |
   return isRoutedAlike ? { ...spec, inputs, expectations } : 'where selects by a numbered field'
 }
 
-/** Returns the extended spec, or the reason why there is none. */
-export function multiplyInput(spec: Spec): Spec | string {
-  const [input, other] = spec.inputs
-  // Further records could refer to records that another input lacks.
-  if (input === undefined || other !== undefined) return 'it needs exactly one input'
-  if (!isDerived(spec)) return 'the spec lists its output or checks final values'
-  const { value } = input.records[0] ?? {}
+function addRecords(spec: Spec, input: Input): Spec | string {
+  const { records } = input
+  const others = spec.expectations.filter(each => !hasFinalValues(each))
+  if (!isDerived({ ...spec, expectations: others })) return 'the spec lists its output'
+  if (others.length < spec.expectations.length) {
+    const bytes = records.reduce((sum, each) => sum + sizeOf(each), 0)
+    const count = Math.ceil(Math.min(addedRecordsMax / records.length, addedBytesMax / bytes))
+    return copyInput(spec, input, count)
+  }
+  const { value } = records[0] ?? {}
   const templates =
     input.templates.size > 0
       ? input.templates
       : Object.keys(isStruct(value) ? value : {})
           .filter(name => idField.test(name))
-          .map(name => templatesByField(input.records, name))
+          .map(name => templatesByField(records, name))
           .find(({ size }) => size > 0)
-  if (templates === undefined) return 'no input record has a count'
+  return templates === undefined ? 'no input record has a count' : extend(spec, input, templates)
+}
+
+/** Returns the extended spec, or the reason why there is none. */
+export function multiplyInput(spec: Spec): Spec | string {
+  const [input, other] = spec.inputs
+  // Further records could refer to records that another input lacks.
+  if (input === undefined || other !== undefined) return 'it needs exactly one input'
   try {
-    return extend(spec, templates)
+    return addRecords(spec, input)
   } catch (error) {
     if (!(error instanceof UsageError || error instanceof ClusterError)) throw error
     return `further records would be invalid (${error.message})`

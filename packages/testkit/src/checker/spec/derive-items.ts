@@ -27,7 +27,7 @@ interface Mapping {
 const isContentPath = (path: string): boolean => /^(key|value|topic|headers\..+)$/.test(path)
 
 /** JSON that the spec gives as text has fields too. */
-const parsed = (value: unknown): unknown =>
+export const parsed = (value: unknown): unknown =>
   typeof value === 'string' ? parseContent(Buffer.from(value), parseExactJson) : value
 
 export const fieldAt = (item: unknown, path: string): unknown =>
