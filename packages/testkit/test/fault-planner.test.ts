@@ -27,6 +27,7 @@ const relay = {
   evidenceTimeoutMs: 70_000,
   inputs: [{ name: 'orders', records: 9, partitions: 3, isStream: true, isCommitted: true }],
   outputs: [{ name: 'invoices', records: 9, awaitsReplication: true }],
+  finalOutputs: [],
   groups: [group],
   dependencies: [
     { kind: 'tcp', name: 'DB', requestCount: 18, isHttp: true },

@@ -169,6 +169,13 @@ export const typosMax = 2
 /** Removes the differences in case and separators, which do not count as typos. */
 export const normalizeKey = (key: string): string => key.toLowerCase().replaceAll(/[^a-z\d]/g, '')
 
+/** Whether two names differ by at most one character, or by the order of two. */
+export function differsByOneTypo(first: string, second: string): boolean {
+  const [a, b] = [normalizeKey(first), normalizeKey(second)]
+  const sort = (name: string): string => name.split('').sort().join('')
+  return distance(a, b) <= (sort(a) === sort(b) ? 2 : 1)
+}
+
 /** Whether `name` is one of the keys, apart from typos. */
 export const resembles = (name: string, ...keys: readonly string[]): boolean =>
   keys.some(key => distance(normalizeKey(name), normalizeKey(key)) <= typosMax)

@@ -10,12 +10,31 @@ export interface Resource {
   readonly records: number
 }
 
+/** A key's last record in the run without faults. `key` and `value` are checksums. */
+export interface LastWrite {
+  readonly key: number
+  readonly count: number
+  /** Null if an earlier record of the key has the same value. */
+  readonly value: number | null
+}
+
+/** What the clients, other than the test kit's own, have done with a topic. */
+export interface TopicUse {
+  readonly name: string
+  readonly exists: boolean
+  readonly hasRecords: boolean
+  readonly isRead: boolean
+  /** Null if the requests were not logged. */
+  readonly isWritten: boolean | null
+}
+
 /** The application's use of the cluster. Resources are in the order of their first use. */
 export interface Usage {
   readonly outputs: readonly (Resource & {
     readonly awaitsReplication: boolean
     /** In ascending order. */
     readonly writtenPartitions: readonly number[]
+    readonly lastWrites: readonly LastWrite[]
     /** True if the application also reads the topic. */
     readonly isConsumed: boolean
   })[]
@@ -69,6 +88,8 @@ export interface Baseline extends Observation {
   readonly callCount: number
   /** What the test passes to `cluster.assert`: only topics, also effects, or nothing. */
   readonly asserts: 'topics' | 'effects' | null
+  /** The topics whose final values an assertion checks, and null for effects. */
+  readonly finalOutputs: readonly (string | null)[]
   /** True if an assertion fails for output that is repeated or replaced later. */
   readonly countsOutput: boolean
   /** The longest time for which output was missing although all input was committed. */
@@ -115,6 +136,8 @@ export interface Scenario {
   readonly target?: { readonly kind: 'outputs' | 'inputs' | 'groups'; readonly index: number }
   /** The partitions of the target topic at which a write triggers the fault, if it comes early. */
   readonly partitions?: readonly number[]
+  /** The write to the target topic that triggers the fault. */
+  readonly lastWrite?: LastWrite
   readonly dependency?: UsedDependency
   readonly failure?: PartialFailure
   /** The dependency's responses that precede a `stalled response`. */
@@ -124,7 +147,7 @@ export interface Scenario {
   /** An index into the fault's variants. The default is the first. */
   readonly variant?: number
   /** Selects how the input is staged. Without it, all input is available at once. */
-  readonly phase?: 'early' | 'mid-stream' | 'commit timer' | 'rounds' | 'restarts'
+  readonly phase?: 'early' | 'mid-stream' | 'last input' | 'commit timer' | 'rounds' | 'restarts'
   /** Extends the timeout, for a long script. */
   readonly extraMs?: number
   readonly outageMs?: number
@@ -210,6 +233,7 @@ export interface ScenarioCalls {
   /** Waits, and then closes the unused connections, as `connections.max.idle.ms` does. */
   closeIdleConnections(idleMs: number): Promise<void>
   observe(): Observation
+  listTopicUses(): TopicUse[]
   end(): void
 }
 

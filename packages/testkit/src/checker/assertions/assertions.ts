@@ -20,6 +20,7 @@ import { type Comparison, Guarantee } from './guarantees.ts'
 import { explainMissingOutput } from './missing-output.ts'
 import { currentWatch } from './output-watch.ts'
 import { readTopic } from './read-topic.ts'
+import { watchForTypo } from './topic-mismatch.ts'
 import type {
   AssertOptions,
   ClusterAssertions,
@@ -127,6 +128,7 @@ async function check(
   const isFinalValues = kind === 'finalValues'
   const mayChange = kind === 'exactlyOnce' || isFinalValues
   if (watch !== undefined) watch.countsOutput ||= mayChange
+  if (isFinalValues) watch?.finalOutputs.add(typeof output === 'string' ? output : null)
   // An application may pass an added record on, or include it in a total.
   const checks = watch?.allowsOthers ? { allowOthers: true, ...options } : options
   const guarantee = new Guarantee(kind, [...expected], checks, typeof output === 'string')
@@ -145,6 +147,7 @@ async function check(
   let result = await compare()
   await watch?.onFirstRead(output, result.problems.length === 0)
   const idleTimer = watch?.startIdleTimer()
+  const hasTypo = watchForTypo(cluster, output)
   let intervalMs = pollIntervalMs.first
   let isLost = false
   let isIdle = false
@@ -154,7 +157,8 @@ async function check(
     while (mayImprove()) {
       isIdle = idleTimer?.hasExpired() === true
       // An explicit timeout states how late the output may be.
-      isLost = isIdle && options.timeoutMs === undefined
+      isLost =
+        options.timeoutMs === undefined && (isIdle || (!watch?.hasFault && (await hasTypo())))
       await sleepFor(realClock, Math.min(intervalMs, leftMs()))
       intervalMs = Math.min(intervalMs * 1.2, pollIntervalMs.max)
       try {
@@ -179,15 +183,15 @@ async function check(
   if (result.problems.length === 0) return
   const waitedMs = Math.round(timeoutMs - leftMs())
   if (watch !== undefined) watch.isProven = result.isFinal || isIdle
-  throw describeViolation({ cluster, errors, kind }, output, result, { waitedMs, isLost })
+  throw await describeViolation({ cluster, errors, kind }, output, result, { waitedMs, isLost })
 }
 
-function describeViolation(
+async function describeViolation(
   { cluster, errors, kind }: Assertion,
   output: Output,
   result: Comparison,
   { waitedMs, isLost }: { readonly waitedMs: number; readonly isLost: boolean },
-): Error {
+): Promise<Error> {
   const watch = currentWatch(cluster)
   const waited = result.isFinal ? '' : `, after waiting ${waitedMs} ms`
   const status = cluster.faults.status()
@@ -196,7 +200,7 @@ function describeViolation(
       `${titles[kind]} is violated in ${describeOutput(cluster, output)}${waited}.`,
       ...result.problems,
     ].join('\n'),
-    ...(result.isFinal ? [] : explainMissingOutput(cluster, result.isEmpty)),
+    ...(result.isFinal ? [] : await explainMissingOutput(cluster, output, result.isEmpty)),
     ...(watch?.explain(isLost) ?? []),
     ...errors.report(),
     ...(status === null ? [] : [formatFault(status)]),

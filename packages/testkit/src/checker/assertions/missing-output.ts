@@ -1,7 +1,9 @@
 /** Explains why output is missing: lost records, a stopped consumer, or a mistake in the setup. */
 import { formatCount } from '@trimaran/common/tool'
+import type { Output } from '../../cluster/fault-api.ts'
 import { securityFailureText } from '../../cluster/security-failures.ts'
 import type { TestCluster } from '../../cluster/test-cluster.ts'
+import { findTopicMismatch } from './topic-mismatch.ts'
 
 const setupAdvice =
   "There is no output at all. Check that the application connects to the test cluster's " +
@@ -21,14 +23,21 @@ function describeGroup(cluster: TestCluster, id: string): string {
 }
 
 /** Returns the paragraphs for a failure message. */
-export function explainMissingOutput(cluster: TestCluster, isEmpty: boolean): string[] {
+export async function explainMissingOutput(
+  cluster: TestCluster,
+  output: Output,
+  isEmpty: boolean,
+): Promise<string[]> {
   const hasFired = (cluster.faults.status()?.state ?? 'armed') !== 'armed'
+  const mismatch = hasFired ? undefined : await findTopicMismatch(cluster, output)
+  if (mismatch?.isTypo) return [mismatch.text]
   const lines = cluster
     .groupIds()
-    .filter(id => cluster.coordinatorOf(id) !== null)
+    // A group that reads an empty topic has no lag either.
+    .filter(id => cluster.coordinatorOf(id) !== null && !(mismatch && cluster.lagOf(id) === 0))
     .map(id => describeGroup(cluster, id))
   const denials = hasFired ? [] : cluster.explain().refusals.map(securityFailureText)
-  lines.push(...denials)
+  lines.push(...denials, ...(mismatch ? [mismatch.text] : []))
   if (isEmpty && !hasFired && denials.length === 0) lines.push(setupAdvice)
   return lines.length === 0 ? [] : [lines.join('\n')]
 }

@@ -44,6 +44,7 @@ export class OutputWatch {
   asserts: Baseline['asserts'] = null
   readonly allowsOthers: boolean
   countsOutput = false
+  readonly finalOutputs = new Set<string | null>()
   outputDelayMs = 0
   outputWaitMs = 0
   commitWaitedMs = 0

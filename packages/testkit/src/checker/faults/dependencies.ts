@@ -170,7 +170,12 @@ const failing =
 /** One scenario for each input waits for a reaction, as a correct application may not react. */
 function atInputUntilReaction(facts: Facts): Scenario[] {
   const all = atInput(facts)
-  return all.map(each => ({ ...each, ...outageOf(facts, latest(all).includes(each)) }))
+  return all.map(each => ({
+    ...each,
+    ...outageOf(facts, latest(all).includes(each)),
+    // Input after the outage would repair the final values that the application failed to store.
+    ...(facts.finalOutputs.includes(null) && !isEarly(each) && { phase: 'last input' }),
+  }))
 }
 
 const atMemberInput = (facts: Facts): Scenario[] =>

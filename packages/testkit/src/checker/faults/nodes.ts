@@ -6,6 +6,7 @@ import type { InjectedFault } from '../injection/injected-fault.ts'
 import type { Facts, Fault } from '../plan/fault.ts'
 import {
   atDeliveries,
+  atLatestWrites,
   atMemberCommits,
   atStartup,
   atWrites,
@@ -16,6 +17,7 @@ import { commits, connects, joins, writes } from '../plan/preconditions.ts'
 import { defaultRetriesMs, lasting } from '../plan/timing.ts'
 import type { Scenario } from '../scenario.ts'
 import { failWrite } from './produce-outage.ts'
+import { rejectedConnect } from './rejected-connect.ts'
 
 /** Outlasts the retries of a consumer from `cluster.connect`, but not those of a producer. */
 const shortRetriesMs = 1000
@@ -86,7 +88,7 @@ function planOutages(facts: Facts): Scenario[] {
   const all = [
     ...atStartup(facts),
     ...atPosition,
-    ...latest(firstOf(atWrites(facts), atDeliveries(facts))),
+    ...firstOf(atLatestWrites(facts), latest(atDeliveries(facts))),
   ]
   return all.map(each => ({
     ...each,
@@ -132,6 +134,6 @@ export const nodeFaults: readonly Fault[] = [
     finds: 'A failed connection is never retried',
     seconds: 120,
     requires: [connects],
-    variants: [{ plan: planOutages, start: clusterOutage }],
+    variants: [{ plan: planOutages, start: clusterOutage }, rejectedConnect],
   },
 ]

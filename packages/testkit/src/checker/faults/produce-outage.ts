@@ -6,7 +6,14 @@ import { injectedResponse } from '../../scripts.lazy.ts'
 import type { Selector } from '../../cluster/requests/selector.ts'
 import type { Call, InjectedFault } from '../injection/injected-fault.ts'
 import type { Fault, Variant } from '../plan/fault.ts'
-import { atStreamDeliveries, atWrites, forEach, inRounds, isEarly, latest } from '../plan/points.ts'
+import {
+  atLatestWrites,
+  atStreamDeliveries,
+  atWrites,
+  forEach,
+  inRounds,
+  isEarly,
+} from '../plan/points.ts'
 import { writes } from '../plan/preconditions.ts'
 import { defaultRetriesMs, lasting } from '../plan/timing.ts'
 import { baselineOf, heartbeatMsMax, rebalanceAt } from './rounds.ts'
@@ -171,7 +178,7 @@ export const produceOutage: Fault = {
     {
       ...outage,
       plan: facts =>
-        latest(atWrites(facts)).map(each => ({
+        atLatestWrites(facts).map(each => ({
           ...each,
           ...lasting(facts, defaultRetriesMs, true),
         })),

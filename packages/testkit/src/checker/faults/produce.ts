@@ -13,7 +13,7 @@ import {
 import { realClock } from '../../support/real-clock.ts'
 import type { Call, InjectedFault } from '../injection/injected-fault.ts'
 import type { Fault } from '../plan/fault.ts'
-import { atTransactionCommit, atWrites, firstOf, forEach, inRounds } from '../plan/points.ts'
+import { atLastWrites, atTransactionCommit, atWrites, firstOf, inRounds } from '../plan/points.ts'
 import { transacts, writes } from '../plan/preconditions.ts'
 
 /** How long an error waits for a later request to overtake it. */
@@ -139,7 +139,9 @@ export const produceFaults: readonly Fault[] = [
     kind: 'write error',
     triggers: ['produce'],
     requires: [writes],
-    variants: [{ plan: atWrites, respond: failPermanently }],
+    variants: [
+      { plan: facts => [...atLastWrites(facts), ...atWrites(facts)], respond: failPermanently },
+    ],
   },
   {
     name: 'unreplicated-write',
@@ -151,7 +153,9 @@ export const produceFaults: readonly Fault[] = [
       {
         plan: facts =>
           firstOf(
-            forEach('outputs', facts, 'produce', ({ awaitsReplication }) => !awaitsReplication),
+            [...atLastWrites(facts, 1), ...atWrites(facts)].filter(
+              ({ target }) => !facts.outputs[target?.index ?? 0]?.awaitsReplication,
+            ),
             // With acks=all, it is only another retriable error.
             atWrites(facts).slice(0, 1),
           ),

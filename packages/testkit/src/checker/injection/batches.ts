@@ -3,6 +3,8 @@ import { AbortedBatchFilter } from '@trimaran/client/fetched-records'
 import {
   type apis,
   type BatchHeader,
+  decodeBatch,
+  type DecodedRecord,
   forEachBatch,
   ProtocolError,
   type RequestOf,
@@ -27,14 +29,23 @@ export interface Delivery extends TopicPartition {
 export const partitionKey = ({ topic, partition }: TopicPartition): string =>
   `${topic}-${partition}`
 
-export function producedBatches({ body, metadata }: Exchange): (TopicPartition & BatchHeader)[] {
-  const batches: (TopicPartition & BatchHeader)[] = []
+type ProducedBatch = TopicPartition & BatchHeader & { readonly records: readonly DecodedRecord[] }
+
+export function producedBatches({ body, metadata }: Exchange): ProducedBatch[] {
+  const batches: ProducedBatch[] = []
   try {
     for (const topic of (body as RequestOf<typeof apis.produce>).topicData)
       for (const { index: partition, records } of topic.partitionData)
-        forEachBatch(records ?? new Uint8Array(), header =>
-          batches.push({ ...header, topic: topicNameOf(topic, metadata), partition }),
-        )
+        if (records !== null)
+          forEachBatch(records, (header, position) => {
+            const decoded = decodeBatch(records, position).records
+            batches.push({
+              ...header,
+              records: decoded,
+              topic: topicNameOf(topic, metadata),
+              partition,
+            })
+          })
   } catch (error) {
     // The broker reports a malformed batch.
     if (!(error instanceof ProtocolError)) throw error

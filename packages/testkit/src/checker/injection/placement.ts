@@ -4,7 +4,14 @@ import { baselineIndexOf, type Trigger } from '../scenario.ts'
 import { isCommit, offsetApis } from './traffic.ts'
 
 /** The first stage of the input in which a fault may fire. */
-const firstStages = { early: 0, 'mid-stream': 1, 'commit timer': 2, rounds: 0, restarts: 0 }
+const firstStages = {
+  early: 0,
+  'mid-stream': 1,
+  'last input': 1,
+  'commit timer': 2,
+  rounds: 0,
+  restarts: 0,
+}
 /** A consumer that stores its own offsets starts with a fetch. */
 const positionApis = new Set(['offsetFetch', 'listOffsets', 'fetch'])
 
@@ -105,13 +112,15 @@ export class Placement {
 
   #matchesWrite(exchange: Exchange): boolean {
     const { setup, traffic } = this.#host
-    const { target, phase, partitions } = setup.scenario ?? {}
+    const { target, phase, partitions, lastWrite } = setup.scenario ?? {}
     if (target === undefined) return true
     const topic = this.targetTopicIn(exchange)
     if (topic === undefined) return false
     // Records are counted, because the batching differs from run to run.
     const total = setup.baseline?.outputs[target.index]?.records ?? 0
     const written = traffic.outputs.get(topic)?.records ?? 0
+    // The keys may be random in each run.
+    if (lastWrite) return traffic.outputs.get(topic)?.keys.hasReached(lastWrite) ?? written >= total
     if (partitions === undefined) return phase === 'early' || written > Math.round(total / 3)
     const isPreferred = exchange.entry.topics.some(
       each => each.topic === topic && each.partitions.some(index => partitions.includes(index)),

@@ -25,6 +25,7 @@ import type {
 import { type Stage, StagedInput } from './staged-input.ts'
 import { findStoppedGroups, isRebalancing, stalledMs } from './stopped-groups.ts'
 import { memberApis } from '../../cluster/requests/membership.ts'
+import { listTopicUses } from './topic-uses.ts'
 import { type ObservedGroup, Traffic } from './traffic.ts'
 
 const tickMs = 10
@@ -43,6 +44,7 @@ const sixth: Stage = records => Math.floor(records / 6)
 const stagesByPhase: Readonly<Record<string, readonly Stage[]>> = {
   early: [records => Math.max(1, records - third(records))],
   'mid-stream': [third, third],
+  'last input': [records => records - third(records)],
   rounds: [records => Math.ceil(records / 4), sixth, sixth, sixth],
   restarts: [third, () => 1],
   // Two records measure the timer. The others arrive shortly before it expires.
@@ -295,6 +297,10 @@ export class ScenarioHost implements Omit<ScenarioCalls, 'begin'> {
         this.#allTraffic.fetched.has(topic),
       ),
     }
+  }
+
+  listTopicUses(): ReturnType<ScenarioCalls['listTopicUses']> {
+    return listTopicUses(this.parts)
   }
 
   progress(): Progress {

@@ -9,6 +9,8 @@ export interface Script {
    * other scripts, their trigger is the evidence of an effect.
    */
   readonly unconfirmed?: string
+  /** If true, the test may end with an error while the fault lasts, as a process may exit. */
+  readonly mayEndTest?: boolean
   /** If true, the rest of the input waits until the consumers have joined again. */
   readonly causesRejoin?: boolean
   /** Runs from the start of the test, and meanwhile controls the stages of the input. */

@@ -5,6 +5,7 @@ import type { Exchange, Response } from '../../cluster/requests/exchange.ts'
 import { type GroupProtocol, isJoinOrLeave, memberApis } from '../../cluster/requests/membership.ts'
 import { topicNameOf } from '../../cluster/requests/selector.ts'
 import { type Delivery, partitionKey, producedBatches } from './batches.ts'
+import { WrittenKeys } from './written-keys.ts'
 import type { Usage } from '../scenario.ts'
 
 export const offsetApis = new Set(['offsetCommit', 'txnOffsetCommit'])
@@ -40,6 +41,7 @@ interface ObservedOutput {
   awaitsReplication: boolean
   isTransactional: boolean
   readonly partitions: Set<number>
+  readonly keys: WrittenKeys
 }
 
 export const isCommit = ({ entry: { api }, body }: Exchange): boolean =>
@@ -238,6 +240,7 @@ export class Traffic {
         records: output.records,
         awaitsReplication: output.awaitsReplication,
         writtenPartitions: [...output.partitions].toSorted((a, b) => a - b),
+        lastWrites: output.keys.listLastWrites(),
         isConsumed: this.fetched.has(name),
       })),
       inputs: this.inputNames.map(name => ({
@@ -283,18 +286,18 @@ export class Traffic {
   }
 
   #countRecords(exchange: Exchange, sign: 1 | -1): void {
-    for (const { topic, partition, lastOffsetDelta, isTransactional } of producedBatches(
-      exchange,
-    )) {
+    for (const { topic, partition, records, isTransactional } of producedBatches(exchange)) {
       const output = this.outputs.get(topic) ?? {
         records: 0,
         awaitsReplication: true,
         isTransactional: false,
         partitions: new Set(),
+        keys: new WrittenKeys(),
       }
+      output.keys.count(records, sign)
       output.partitions.add(partition)
       output.isTransactional ||= isTransactional
-      output.records += sign * (lastOffsetDelta + 1)
+      output.records += sign * records.length
       output.awaitsReplication &&= exchange.body['acks'] === -1
       this.outputs.set(topic, output)
     }

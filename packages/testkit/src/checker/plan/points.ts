@@ -52,6 +52,36 @@ export const inRounds = (
 
 export const atStartup: Points = () => [{ label: 'at startup', trigger: 'request' }]
 export const atWrites: Points = facts => forEach('outputs', facts, 'produce')
+
+/**
+ * If only final values are checked, a later write repairs any other failed one. Effects may depend
+ * on any topic that the application does not read itself.
+ */
+export function atLastWrites(facts: Facts, keysMax = Infinity): Scenario[] {
+  const { outputs, finalOutputs } = facts
+  return forEach('outputs', facts, 'produce', ({ name, isConsumed }) =>
+    finalOutputs.some(each => each === name || (each === null && !isConsumed)),
+  )
+    .filter(isEarly)
+    .flatMap(({ phase: _, label, ...scenario }) =>
+      (outputs[scenario.target?.index ?? 0]?.lastWrites ?? [])
+        .slice(0, keysMax)
+        .map((lastWrite, at) => ({
+          ...scenario,
+          label: label.replace(/early$/, `last write ${at + 1}`),
+          lastWrite,
+        })),
+    )
+}
+
+/** One point for each topic, after which little or nothing is written to it. */
+export const atLatestWrites: Points = facts => {
+  const last = atLastWrites(facts, 1)
+  return latest(atWrites(facts)).map(
+    each => last.find(({ target }) => target?.index === each.target?.index) ?? each,
+  )
+}
+
 export const atDeliveries: Points = facts => forEach('inputs', facts, 'delivery')
 
 /** An application may read a lookup table long before it starts on its stream. */

@@ -13,6 +13,7 @@ import {
   neverFiredMessage,
 } from '../fault-report.ts'
 import { OutputWatch } from '../assertions/output-watch.ts'
+import { findTopicMismatch } from '../assertions/topic-mismatch.ts'
 import { type Baseline, channelOf, type Progress, type Setup } from '../scenario.ts'
 import { unmatchedScope } from './scope.ts'
 import { sendInput } from './send-input.ts'
@@ -58,6 +59,7 @@ export interface RunFailure {
   readonly isSetupFailure: boolean
   readonly isProven: boolean
   readonly hasTimedOut: boolean
+  readonly hasMisspelledTopic: boolean
 }
 
 interface RunSuccess extends Pick<Progress, 'missReason' | 'remark'> {
@@ -153,7 +155,7 @@ export class ScenarioRun {
     const channel = channelOf(cluster)
     cluster.endWaitsIn(this.#options.timeoutMs)
     await channel.call('begin', setup)
-    if (scope.clientId !== undefined) cluster.requests.record()
+    cluster.requests.record()
     supervisor.restartOnRequest(stop => this.#stopInstances(stop)).catch(this.#aborted.reject)
     this.#dependencies.failOnRequest(channel).catch(this.#aborted.reject)
     const isOver = (): boolean => this.#watch.hasEnded || this.#hasTimedOut
@@ -172,7 +174,13 @@ export class ScenarioRun {
         this.#options.body(fixtures, { supervisor, setup, input: this.#options.input }),
       )
     } catch (error) {
-      throw (this.#bodyError = toError(error))
+      const { mayEndTest } = this.#options.fault?.variants[setup.scenario?.variant ?? 0] ?? {}
+      if (!mayEndTest || this.#watch.violation !== null || !channel.progress().isFaultActive)
+        throw (this.#bodyError = toError(error))
+      return {
+        outcome: 'never-fired',
+        message: `The test ended during the fault: ${String(error)}`,
+      }
     }
     if (this.#watch.hasEnded) throw new Error('the run has ended')
     if (fault === null) reportProblems('test.underFaults', unmatchedScope(cluster, scope))
@@ -232,6 +240,7 @@ export class ScenarioRun {
       callCount: this.#callCount,
       asserts,
       countsOutput,
+      finalOutputs: [...this.#watch.finalOutputs],
       outputDelayMs,
       outputWaitMs,
       commitsLate,
@@ -281,10 +290,18 @@ export class ScenarioRun {
     // A command that has just started is not to blame for a mistake in the test.
     const hasWaited = this.#hasTimedOut || violation === 'loss'
     const diagnoses = hasWaited && !hasFired ? services.flatMap(each => each.diagnose() ?? []) : []
-    const error = diagnoses[0] ?? thrown
+    const cause = diagnoses[0] ?? thrown
+    const mismatch = fault
+      ? undefined
+      : await findTopicMismatch(this.#cluster, this.#watch.violatedOutput)
+    const isOfCommand = cause.name === 'CommandError' || cause.name === 'HelperError'
+    // A command that fails on a missing topic works, but the test does not describe it.
+    const error = isOfCommand && mismatch?.isTypo ? assertionError(cause.message) : cause
+    const hint = (isOfCommand || mismatch?.isTypo) && mismatch?.text
     const { message, name } = error
     const isRaw = hasFired && !['AssertionError', 'ClusterError', 'CommandError'].includes(name)
     const paragraphs = [
+      ...(hint && !message.includes(hint) ? [hint] : []),
       isRaw ? `Under ${fault}, an error reached the test: ${message}` : message,
       ...(isRaw && this.#options.fault?.needsKafkaTiming
         ? [
@@ -297,7 +314,9 @@ export class ScenarioRun {
         ? ['If the application or the machine is only slow, raise timeoutMs.']
         : []),
       ...(fault && scenario ? [`Scenario: ${scenarioName(fault, scenario)}`] : []),
-      ...(name === 'CommandError' && !hasFired ? [] : services.flatMap(each => each.describe())),
+      ...(cause.name === 'CommandError' && !hasFired
+        ? []
+        : services.flatMap(each => each.describe())),
       ...this.#dependencies.describe(),
       this.#options.rerunAdvice,
     ]
@@ -310,6 +329,7 @@ export class ScenarioRun {
       isProven: this.#watch.isProven && !this.#watch.hasStalled,
       isSetupFailure: name === 'ClusterError' && services.length === 0,
       hasTimedOut: this.#hasTimedOut,
+      hasMisspelledTopic: mismatch?.isTypo === true,
     }
   }
 }

@@ -38,10 +38,11 @@ export async function sendInput<Item>(
   if (!Array.isArray(items as unknown) || typeof deliver !== 'function')
     throw new TypeError('send: expected an array, and a function that delivers one item')
   const { fault } = run.setup
+  const { trigger, phase, lastWrite } = run.setup.scenario ?? {}
+  const isAtEnd = lastWrite !== undefined || phase === 'last input'
   // Under a retriable error, later input must be able to overtake the retry.
-  const isStaged = fault !== null && fault !== 'retriable-produce-error'
+  const isStaged = fault !== null && fault !== 'retriable-produce-error' && !isAtEnd
   const firstLate = isStaged ? items.length - Math.round(items.length / 3) : -1
-  const { trigger, phase } = run.setup.scenario ?? {}
   const skipped = phase === 'early' ? 0 : Math.floor(items.length / 3)
   const firstAffected = trigger === 'call' ? skipped : -1
   for (const [index, item] of items.entries()) {

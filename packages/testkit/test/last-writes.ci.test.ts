@@ -1,0 +1,84 @@
+import { setTimeout as sleep } from 'node:timers/promises'
+import { Kafka } from 'kafkajs'
+import { describe, test } from 'vitest'
+import { orders, startService, stop, sweep } from './support/sweeps.ts'
+
+const records = [...'abababab'].map((key, at) => ({ key, value: String(at) }))
+
+/** Publishes the latest value of each key. The buggy version ignores the errors of one key. */
+const totals =
+  (carelessKey?: string) =>
+  async ({ cluster, run }) => {
+    await cluster.createTopic({ name: 'orders', records, partitions: 1 })
+    await cluster.createTopic({ name: 'totals' })
+    const handlers = ({ send, sendOnce }) => ({
+      eachMessage: ({ message: { key, value } }) => {
+        // No value repeats in another run, so only the number of writes identifies the last one.
+        const total = { key, value: JSON.stringify({ n: String(value), at: Math.random() }) }
+        if (String(key) !== carelessKey) return send('totals', total)
+        return sendOnce('totals', total).catch(() => {})
+      },
+    })
+    await run({ start: () => startService(cluster, handlers), stop })
+    const expected = records.slice(-2).map(({ key, value }) => ({ key, value: { n: value } }))
+    await cluster.assert.finalValues('totals', expected)
+  }
+
+/** Connects on the first call. The buggy version keeps a promise that was rejected. */
+const lazyProducer =
+  (isFixed: boolean, attempts: number) =>
+  async ({ cluster }) => {
+    await cluster.createTopic({ name: 'invoices' })
+    const producer = cluster.connect(Kafka, { retry: { retries: 4 } }).producer()
+    let connecting: Promise<void> | undefined
+    const publish = async (order, left: number) => {
+      try {
+        await (connecting ??= producer.connect())
+        await producer.send({ topic: 'invoices', messages: [order] })
+      } catch (error) {
+        if (isFixed) connecting = undefined
+        if (left === 1) throw error
+        await sleep(100).then(() => publish(order, left - 1))
+      }
+    }
+    for (const order of orders) await publish(order, attempts)
+    await cluster.assert.atLeastOnce('invoices', orders)
+  }
+
+describe.concurrent('underFaults', { timeout: 60_000 }, () => {
+  test.for(['a', 'b'])(
+    'finds an ignored error on the last write of %s',
+    async (key, { expect }) => {
+      const { outcome, message } = await sweep('fatal-produce-error', totals(key))
+      expect(outcome).toBe('failed')
+      expect(message).toMatch(
+        new RegExp(`Wrong final value \\(1\\):.*key: '${key}'.*last write`, 's'),
+      )
+    },
+  )
+
+  test('passes a service that repeats its last writes', async ({ expect }) => {
+    const { outcome, scenarios } = await sweep('fatal-produce-error', totals())
+    expect(outcome).toBe('passed')
+    expect(scenarios.map(each => `${each.outcome} ${each.scenario}`)).toEqual(
+      ['last write 1', 'last write 2', 'early', 'mid-stream'].map(
+        each => `passed topic totals, ${each}`,
+      ),
+    )
+  })
+
+  test.for([
+    ['is kept', false, 50, 'failed'],
+    ['is repeated', true, 50, 'passed'],
+    ['reaches the test', true, 1, 'missed'],
+  ] as const)(
+    'judges a rejected connect that %s',
+    async ([, isFixed, attempts, outcome], { expect }) => {
+      const { scenarios } = await sweep('cluster-outage', lazyProducer(isFixed, attempts), {
+        scenarios: ['cluster-outage/a rejected connect'],
+        ...(isFixed && { outageMs: 5000 }),
+      })
+      expect(scenarios).toMatchObject([{ outcome }])
+    },
+  )
+})

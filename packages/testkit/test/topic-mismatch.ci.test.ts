@@ -1,0 +1,62 @@
+import { setTimeout as sleep } from 'node:timers/promises'
+import { describe, test } from 'vitest'
+import { faultTests } from '../src/checker/sweep/under-faults.ts'
+import { startCluster } from '../src/local-cluster.ts'
+import { orders, relaying, startService } from './support/sweeps.ts'
+
+/** The service reads `reads`, after `first` if that is given, and writes to `invoices`. */
+const relay =
+  ({
+    input = 'orders',
+    output = 'invoices',
+    reads = 'orders',
+    first = '',
+    timeoutMs = undefined,
+  }) =>
+  async ({ cluster }) => {
+    await cluster.createTopic({ name: input, records: orders })
+    const stops = []
+    const start = async (topic: string, groupId: string) =>
+      stops.push(await startService(cluster, relaying, { topic, groupId }))
+    await start(first || reads, 'first')
+    const starting = first && sleep(5000).then(() => start(reads, 'second'))
+    try {
+      await cluster.assert.atLeastOnce(output, orders, { timeoutMs })
+    } finally {
+      await starting
+      await Promise.all(stops.map(stop => stop()))
+    }
+  }
+
+describe.concurrent('a wrong topic name', { timeout: 60_000 }, () => {
+  test.for([
+    [{ input: 'ordres' }, 'the application reads `orders`; nobody read `ordres`'],
+    [{ output: 'invoice' }, 'the application writes to `invoices`; nobody wrote to `invoice`'],
+  ] as const)('in %j fails early, and blocks the faults', async ([names, text], { expect }) => {
+    await using cluster = await startCluster({ nodes: 1 })
+    const [baseline, fault] = faultTests(['a', { timeoutMs: 120_000 }, relay(names)], {}, String)
+    expect((await baseline.execute(cluster)).message).toContain(text)
+    expect((await fault.execute(cluster)).message).toContain('Not run')
+  })
+
+  test.for([
+    [{ input: 'ordres' }, 'the application reads `orders`; nobody read `ordres`'],
+    [{ output: 'Invoices' }, '`invoices` has records; nobody wrote to `Invoices`'],
+    [{ input: 'purchases', timeoutMs: 500 }, 'reads `orders`; nobody read `purchases`'],
+  ] as const)('in %j is named by cluster.assert', async ([names, text], { expect }) => {
+    await using cluster = await startCluster({ nodes: 1 })
+    cluster.waitMs = 120_000
+    await expect(relay(names)({ cluster })).rejects.toThrow(text)
+  })
+
+  test.for([
+    { first: 'settings' },
+    { first: 'orders-eu', input: 'orders-us', reads: 'orders-us' },
+    { first: 'orders1', input: 'orders2', reads: 'orders2' },
+    { first: 'order', timeoutMs: 30_000 },
+  ])('is not assumed for a slower second consumer: %j', async (names, { expect }) => {
+    await using cluster = await startCluster({ nodes: 1 })
+    cluster.waitMs = 30_000
+    await expect(relay(names)({ cluster })).resolves.toBeUndefined()
+  })
+})
