@@ -24,6 +24,7 @@ catalog:
   '@types/debug': 4.1.13
   '@types/node': 26.6.13
   '@types/node-forge': 1.3.14
+  '@valibot/to-json-schema': 1.8.1
   '@vitest/coverage-v8': 5.1.2
   agent-base: 9.0.1
   avsc: 5.7.9
@@ -61,6 +62,7 @@ catalog:
   testcontainers: 12.2.4
   typescript: 7.1.2
   typescript-5: npm:typescript@5.9.3
+  valibot: 1.6.0
   vitest: 5.1.2
   yaml: 2.9.1
 

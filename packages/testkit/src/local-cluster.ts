@@ -2,17 +2,10 @@ import { performance } from 'node:perf_hooks'
 import { ClusterError, must, type NodeId } from '@trimaran/common'
 import { formatCount } from '@trimaran/common/tool'
 import { Cluster, type Failure, type StartClusterOptions } from './index.ts'
-import {
-  checkIsOptionsObject,
-  checkOptions,
-  durationRule,
-  oneOf,
-  isObject,
-  optional,
-  warnOnly,
-} from './support/arguments.ts'
+import { isObject } from './support/arguments.ts'
+import { checkArguments, withChecks } from './cluster/api/checks.ts'
 import { parseEventFilter } from './cluster/event-log.ts'
-import { listNames, warnAboutExtraArguments } from './support/warnings.ts'
+import { listNames } from './support/warnings.ts'
 import { Clients, type Connect } from './cluster/clients/clients.ts'
 import type { ConsumerErrors } from './cluster/clients/consumer-errors.ts'
 import {
@@ -75,18 +68,6 @@ function withTestConfig(options: StartClusterOptions): StartClusterOptions {
   return { ...options, config: { ...testConfig, ...config } }
 }
 
-/** Earlier releases ignored the options of `records`, so invalid ones only cause a warning. */
-function recordsOptions(options: RecordsOptions): RecordsOptions {
-  if (!checkIsOptionsObject('records', 'timeoutMs', options)) return {}
-  const rules = {
-    isolation: optional(warnOnly(oneOf(['read_committed', 'read_uncommitted']))),
-    timeoutMs: optional(warnOnly(durationRule)),
-  }
-  checkOptions('records', rules, options, { isolationLevel: 'isolation', timeout: 'timeoutMs' })
-  const { timeoutMs, ...rest } = options
-  return durationRule(timeoutMs, '').length === 0 ? options : rest
-}
-
 /**
  * Gives the fixtures access to a cluster's consumer errors without adding them to the public API.
  */
@@ -133,12 +114,13 @@ export class LocalCluster extends Cluster implements TestCluster {
   }
 
   static {
-    const counts = { createTopic: 1, records: 2, reset: 0, stop: 1, disconnect: 0 }
-    warnAboutExtraArguments(LocalCluster.prototype, counts)
+    withChecks(LocalCluster.prototype)
   }
 
   constructor(options: StartClusterOptions = {}) {
     super(withTestConfig(options))
+    withChecks(this.events, 'events.')
+    withChecks(this.requests, 'requests.')
     consumerErrors.set(this, this.#clients.errors)
   }
 
@@ -149,6 +131,7 @@ export class LocalCluster extends Cluster implements TestCluster {
   }
 
   set waitMs(waitMs: number) {
+    checkArguments('setWaitMs', [waitMs])
     this.#waitMs = waitMs
     this.#waitDeadlineMs = Infinity
   }
@@ -204,8 +187,6 @@ export class LocalCluster extends Cluster implements TestCluster {
   }
 
   override async createTopic(options: TopicOptions): Promise<void> {
-    // Destructuring a string would hide the mistake, so pass it on to validation.
-    if (typeof options !== 'object' || options === null) return super.createTopic(options)
     const { records = [], ...topic } = options
     const encodedRecords = records.map(encodeRecord)
     await super.createTopic(topic)
@@ -237,11 +218,6 @@ export class LocalCluster extends Cluster implements TestCluster {
     records: readonly NewRecord[],
     isAborted: boolean,
   ): Promise<StoredRecord[]> {
-    if (typeof topic !== 'string')
-      throw new ClusterError(
-        'BAD_CONFIG',
-        "produce: expected a topic name followed by records, such as produce('orders', { key: 'a' })",
-      )
     const encodedRecords = records.map(encodeRecord)
     this.#requireTopic(topic)
     return encodedRecords.length === 0 ? [] : this.#produce(topic, encodedRecords, isAborted)
@@ -251,7 +227,7 @@ export class LocalCluster extends Cluster implements TestCluster {
     topic: string,
     options: RecordsOptions = {},
   ): Promise<StoredRecord<Value>[]> {
-    const { isolation, timeoutMs: explicitTimeoutMs } = recordsOptions(options)
+    const { isolation, timeoutMs: explicitTimeoutMs } = options
     this.#requireTopic(topic)
     // Wait for pending transaction markers, so that committed records are visible.
     await this.#clusterWaits.markers(topic, explicitTimeoutMs ?? this.waitMs)
@@ -344,8 +320,7 @@ export class LocalCluster extends Cluster implements TestCluster {
   #requireTopic(topic: string): void {
     const names = this.topicNames()
     // Internal topics are not listed, but can be read.
-    if (names.includes(topic) || String(topic).startsWith('__') || topic === this.schemasTopic)
-      return
+    if (names.includes(topic) || topic.startsWith('__') || topic === this.schemasTopic) return
     throw new ClusterError('BAD_CONFIG', `there is no topic ${topic}; ${listNames('topic', names)}`)
   }
 }

@@ -106,7 +106,7 @@ test('records are deleted when the clock is advanced beyond their retention', as
 
 test('the clock cannot be advanced backwards', async () => {
   const cluster = await start({ nodes: 1 })
-  expect(() => cluster.clock.advance(-1)).toThrow(
-    'clock.advance: expected a non-negative number of milliseconds, got -1',
+  await expect(cluster.clock.advance(-1)).rejects.toThrow(
+    'clock.advance: byMs must be a non-negative number of milliseconds, got -1',
   )
 })

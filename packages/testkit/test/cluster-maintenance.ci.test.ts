@@ -139,7 +139,7 @@ test(
     await cluster.reset()
     expect(Math.abs(cluster.clock.nowMs() - Date.now())).toBeLessThan(100)
     await expect(cluster.clock.jump(new Date('soon'))).rejects.toThrow(
-      'expected a Date or a timestamp in milliseconds, got Invalid Date',
+      'must be a Date or a timestamp in milliseconds, got Invalid Date',
     )
     await expect(cluster.clock.jump(7 * dayMs)).rejects.toThrow('add it to clock.nowMs()')
   },

@@ -27,7 +27,7 @@ test.for([
   [{ nodes: 0 }, 'nodes must be a positive integer, got 0'],
   [{ config: { 'num.partitions': 'three' } }, 'Not a number of type INT'],
   [{ inMemory: false }, 'directory is required with inMemory: false'],
-  [{ logLevel: 'verbose' }, "logLevel must be a log level, got 'verbose'"],
+  [{ logLevel: 'verbose' }, "fatal, silent, got 'verbose'"],
 ] as const)('startCluster(%o) is rejected', async ([options, text]) => {
   const { code, message } = await rejection(() => startCluster(options as never))
   expect([code, message]).toEqual(['BAD_CONFIG', expect.stringContaining(text)])
@@ -68,19 +68,13 @@ test('an invalid argument of any method fails immediately, and the error suggest
       createTopic({ name, configs: { 'retention.ms': null } }),
       'retention.ms must be a string, number or boolean, got null',
     ],
-    [() => untyped(cluster)['kill']?.(undefined), 'expected a numeric node ID, got undefined'],
+    [() => untyped(cluster)['kill']?.(undefined), 'kill: nodeId is missing'],
     [
       () => cluster.kill(cluster.leaderOf('typo', 0)),
-      'expected a node ID, got null (leaderOf, coordinatorOf and controller return null for an unknown name',
+      'must be a numeric node ID, got null (leaderOf, coordinatorOf and controller return null for an unknown name',
     ],
-    [
-      () => untyped(cluster)['pause']?.('1'),
-      "expected a numeric node ID, got '1'; the nodes are 1",
-    ],
-    [
-      () => untyped(cluster)['partition']?.(1, 2),
-      'each argument must be an array of node IDs, got 1',
-    ],
+    [() => untyped(cluster)['pause']?.('1'), "pause: nodeId must be a numeric node ID, got '1'"],
+    [() => untyped(cluster)['partition']?.(1, 2), 'groups[0] must be an array of node IDs, got 1'],
     [
       () => untyped(cluster)['addNode']?.(4),
       'addNode: contacts must be an array of node IDs, got 4',
@@ -92,7 +86,7 @@ test('an invalid argument of any method fails immediately, and the error suggest
     [() => untyped(cluster)['lagOf']?.({ group: 'billing' }), 'must be a group name'],
     [() => untyped(cluster)['membersOf']?.(), 'membersOf: group is missing'],
     [() => untyped(cluster)['coordinatorOf']?.(''), "group must be a group name, got ''"],
-    [() => untyped(cluster)['deleteTopic']?.(undefined), 'deleteTopic: topic is missing'],
+    [() => untyped(cluster)['deleteTopic']?.(undefined), 'deleteTopic: name is missing'],
     [() => untyped(cluster)['deleteGroup']?.(null), 'group must be a group name, got null'],
     [() => untyped(cluster)['failNext']?.({ api: 'produce', errors: 6 }), "use 'error'"],
     [() => untyped(cluster)['failNext']?.({ error: 6 }), 'failNext: api is missing'],

@@ -93,8 +93,9 @@ test('invalid directory counts and paths are rejected', async () => {
   expect(await describeLogDirs(single)).toMatchObject([{ logDir: '/memory/data' }])
   await expect(single.logDirs.fail(1, '/memory/data')).rejects.toThrow('{ logDirs: 2 }')
   await using double = await startCluster({ nodes: 1, logDirs: 2 })
-  for (const path of ['/memory/data', '/memory/other', 1])
+  for (const path of ['/memory/data', '/memory/other'])
     await expect(double.logDirs.replace(1, path)).rejects.toThrow(
       'after the first (/memory/data-2)',
     )
+  await expect(double.logDirs.replace(1, 1)).rejects.toThrow('a path from logDirs.paths, got 1')
 })

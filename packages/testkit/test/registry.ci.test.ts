@@ -43,7 +43,11 @@ pooledTest('a reused cluster has no subjects, and assigns new schema IDs', async
 pooledTest(
   "failNext affects the registry only if it names the registry's topic",
   async ({ cluster }) => {
-    const failure = cluster.failNext({ api: 'produce', error: 'NOT_ENOUGH_REPLICAS' })
+    const failure = cluster.failNext({
+      api: 'produce',
+      error: 'NOT_ENOUGH_REPLICAS',
+      optional: true,
+    })
     const named = cluster.failNext({
       api: 'produce',
       error: 'NOT_ENOUGH_REPLICAS',

@@ -5,7 +5,6 @@ import { HostProvider, type Lease, openProvider } from '../src/runners/cluster-p
 import { startCluster } from '../src/local-cluster.ts'
 import type { TestCluster } from '../src/cluster/test-cluster.ts'
 import { clientOf, start, within } from '@trimaran/test-support/testkit/clusters'
-import { watchWarnings } from './support/warnings.ts'
 
 const error = 'NOT_LEADER_OR_FOLLOWER'
 const code = errorCodes[error]
@@ -185,20 +184,6 @@ describe.for(Object.keys(providers))('in %s', name => {
       1,
     ])
   })
-})
-
-test('a mistyped selector in a call that earlier releases accepted does not widen the fault', async () => {
-  const local = await start({ nodes: 1 })
-  await local.createTopic({ name: 'orders' })
-  const warnings = watchWarnings()
-  for (const selector of [
-    { topics: ['other'] },
-    { client_id: 'other' },
-    { topic: 'orders', partiton: 1 },
-  ])
-    local.failNext({ api: 'produce', error, ...selector })
-  expect(warnings()).toEqual(Array(3).fill(expect.stringContaining('is treated as')))
-  expect((await clientOf(local, 1).produce('orders', 0, 'a')).errorCode).toBe(0)
 })
 
 test('a fetch fault ends a session, and fails the full fetch that follows', async () => {

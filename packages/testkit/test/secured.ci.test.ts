@@ -6,7 +6,6 @@ import { parseProperties } from '@trimaran/config/properties-file'
 import * as fc from 'fast-check'
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
 import { buildCredentials } from '../../local-cluster/src/secure/credentials.ts'
-import { watchWarnings } from './support/warnings.ts'
 
 /** A published cluster hides the components of its nodes, but its base class does not. */
 const internalNode = (cluster, nodeId: number) => Cluster.prototype.node.call(cluster, nodeId)
@@ -155,13 +154,6 @@ test('an unknown user is rejected, and the error lists the known ones', () => {
   expect(() => cluster.credentials({ password })).toThrow(
     'expected a user name or { username, password }',
   )
-})
-
-test('a user is ignored with a warning on a cluster without security', async () => {
-  const warnings = watchWarnings()
-  await using plain = await startCluster({ nodes: 1 })
-  expect(plain.credentials('alice').kafkajs).toEqual({})
-  expect(warnings()).toEqual([expect.stringContaining('start it with { security: true }')])
 })
 
 test.each([

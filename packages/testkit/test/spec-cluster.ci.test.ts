@@ -89,7 +89,7 @@ test.each([long, '9007199254740993', '1700000000000.00000001'])(
   'the timestamp %s is not rounded',
   timestamp => {
     const text = copier.replace('count: 2', `records: { key: a, timestamp: ${timestamp} }`)
-    expect(() => read(text)).toThrow(`timestamp ${timestamp} would be rounded`)
+    expect(() => read(text)).toThrow(`an integer up to ±(2^53 − 1), got ${timestamp}`)
   },
 )
 

@@ -2,8 +2,8 @@ import { connect } from 'node:net'
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
 import { GroupMember, withClient } from '@trimaran/client'
 import { apis } from '@trimaran/protocol'
-import { passThroughMethods } from '../src/runners/host/remote-methods.ts'
-import { findViolation } from '../src/runners/test-server/json-schema.ts'
+import { parseSchema } from '@trimaran/schema/parse'
+import { clusterMethods } from '../src/cluster/api/methods.ts'
 import { startTestServer, type TestServer } from '../src/runners/test-server/test-server.ts'
 
 let server: TestServer
@@ -11,7 +11,12 @@ let document
 const called = new Set<string>()
 const topic = 'orders'
 
-/** Also checks the response against the OpenAPI document. */
+function validate(content, json: unknown): void {
+  const text = JSON.stringify(content['application/json'].schema)
+  parseSchema('JSON', { text, references: [] }).encode(JSON.stringify(json))
+}
+
+/** Also checks the response, and an accepted request, against the OpenAPI document. */
 async function post(method: string, body: unknown = {}, init: RequestInit = {}) {
   const { controlUrl, token } = server.addresses
   const response = await fetch(`${controlUrl}/v1/${method}`, {
@@ -24,7 +29,8 @@ async function post(method: string, body: unknown = {}, init: RequestInit = {}) 
   const { content } = response.ok
     ? document.paths[`/v1/${method}`].post.responses[200]
     : document.components.responses.Error
-  expect(findViolation(content['application/json'].schema, json, method)).toBeNull()
+  validate(content, json)
+  if (response.ok) validate(document.paths[`/v1/${method}`].post.requestBody.content, body)
   called.add(method)
   return { status: response.status, ...json }
 }
@@ -50,12 +56,17 @@ beforeEach(async () => {
 
 test.each([
   ['faults.inject', { name: 'lost' }, 400, 'lost-produce-response'],
-  ['faults.inject', { name: 'eviction', groupId: 'g' }, 400, 'topics, group, clientId'],
+  ['faults.inject', { name: 'eviction', groupId: 'g' }, 400, "use 'group'"],
   ['failNext', { api: 'zzz', delayMs: 1 }, 400, 'produce'],
   ['failNext', { api: 'produce', error: 'NOPE' }, 400, 'NOT_ENOUGH_REPLICAS'],
   ['failNext', { api: 'produce', error: 'UNKNOWN_MEMBER_ID' }, 400, 'NOT_ENOUGH_REPLICAS'],
-  ['failNext', { api: 'produce', delayMs: 1, topik: 'a' }, 400, "no field 'topik'"],
-  ['failNext', { api: 'produce', delayMs: 1, topic: null }, 400, 'body.topic'],
+  [
+    'failNext',
+    { api: 'produce', delayMs: 1, topik: 'a' },
+    400,
+    "unknown option 'topik', use 'topic'",
+  ],
+  ['failNext', { api: 'produce', delayMs: 1, topic: null }, 400, 'topic must be a topic name'],
   ['failNext?topic=a', { api: 'produce', delayMs: 1 }, 404, 'unknown path'],
   ['stop', {}, 400, 'nodeId is missing'],
   ['kill', { nodeId: 9 }, 400, '9'],
@@ -63,7 +74,7 @@ test.each([
   ['hold.drop', { id: 99 }, 400, 'no hold 99'],
   ['reset', '{', 400, 'not valid JSON'],
   ['reset', 'null', 400, 'object'],
-  ['reset', '{"__proto__":{}}', 400, 'no field'],
+  ['reset', '{"__proto__":{}}', 400, "unknown option '__proto__'"],
   ['reset', ' '.repeat(3 << 20), 413, 'exceeds'],
   ['constructor', {}, 404, 'faults.inject'],
   ['produce', { topic, records: [{ key: 'a' }, { keyBase64: '!' }] }, 400, 'Base64'],
@@ -138,6 +149,19 @@ test('a broken guarantee and a fault that never fired are assertion failures', a
   expect((await post('assert.atLeastOnce', { output: [1], expected: [1, 2] })).status).toBe(409)
   await call('faults.inject', { name: 'eviction' })
   expect((await post('faults.verify')).status).toBe(409)
+})
+
+test('faults.verifyFired reports the faults since the last reset that never fired', async () => {
+  await call('cutOff', { clientId: 'before-the-reset' })
+  await call('reset')
+  await call('holdNext', { api: 'produce', optional: true })
+  await call('faults.verifyFired')
+  await call('failNext', { api: 'metadata', delayMs: 1, clientId: 'trimaran-cly' })
+  await clientMetadata()
+  expect(await post('faults.verifyFired')).toMatchObject({
+    status: 409,
+    error: { message: expect.stringMatching(/^failNext.*never fired.*clients trimaran-cli/s) },
+  })
 })
 
 test('advertised addresses survive restart and reset, and the server does not use them', async () => {
@@ -226,7 +250,7 @@ test('the OpenAPI document describes every method of the test kit, and each one 
     // `settle` waits for the first fetch of the restarted application.
     await (await client.anyBroker()).requestVersion(apis.fetch, 11, { ...limits, topics: [] })
   })
-  await each('faults.list faults.settle faults.verify')
+  await each('faults.list faults.settle faults.verify faults.verifyFired')
   await each('until.consumed deleteGroup', { group })
   await call('transactionCoordinatorOf', { transactionalId: 'a' })
   await call('deleteTopic', { name: topic })
@@ -245,10 +269,17 @@ test('the OpenAPI document describes every method of the test kit, and each one 
   expect(new Set(Object.keys(document.paths))).toEqual(
     new Set(['/livez', '/openapi.json', ...paths]),
   )
-  // `addresses` replaces these three.
-  expect(passThroughMethods.filter(method => !called.has(method))).toEqual([
+  expect(Object.keys(clusterMethods).filter(method => !called.has(method))).toEqual([
+    // `addresses` replaces the first five, and the others are useful only in JavaScript.
     'brokers',
+    'bootstrapServers',
     'registryUrl',
     'registryUrls',
+    'clusterId',
+    'credentials',
+    'connect',
+    'endWaitsIn',
+    'faults.call',
+    'faults.progress',
   ])
 }, 60_000)

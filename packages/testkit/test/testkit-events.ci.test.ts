@@ -53,7 +53,7 @@ test("a test does not see the previous test's events", async () => {
 
 test.for([
   ['partition.leeder', /must be an event kind/],
-  [{ partition: 0 }, /partition number, given together with topic/],
+  [{ partition: 0 }, /partition must be given together with topic/],
   [{ after: 'm1.1' }, /after must be an event/],
 ])('the filter %j is rejected immediately', async ([filter, message]) => {
   await expect(cluster.events.until(filter)).rejects.toThrow(message)

@@ -8,7 +8,6 @@ import {
   hang,
   hangingProducerId,
 } from '@trimaran/test-support/testkit/transactions'
-import { watchWarnings } from './support/warnings.ts'
 
 async function setUp(nodes = 1) {
   const cluster = await startCluster({ nodes, config: allowsHanging })
@@ -144,12 +143,10 @@ test('the coordinator of a transaction can be named, and its records read before
   const { cluster, client } = await setUp(3)
   expect(cluster.transactionCoordinatorOf('a')).toBe(null)
   for (const id of ['a', 'b', 'c']) await begin(client, id, 'orders')
-  const warnings = watchWarnings()
   for (const { transactionalId, coordinator } of cluster.explain().transactions) {
     expect(cluster.transactionCoordinatorOf(transactionalId)).toBe(coordinator)
-    expect(cluster.coordinatorOf(transactionalId)).toBe(coordinator)
+    expect(() => cluster.coordinatorOf(transactionalId)).toThrow('use transactionCoordinatorOf')
   }
-  expect(warnings()).toEqual(Array(3).fill(expect.stringContaining('use transactionCoordinatorOf')))
   expect(await cluster.records('orders')).toEqual([])
   expect(await cluster.records('orders', { isolation: 'read_uncommitted' })).toHaveLength(3)
   await cluster.kill(cluster.transactionCoordinatorOf('a'))

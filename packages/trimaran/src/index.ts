@@ -27,6 +27,7 @@ export type { Connect } from '@trimaran/testkit/cluster/clients/clients'
 export type { Application } from '@trimaran/testkit/checker/sweep/application'
 export type {
   ApplicationFaults,
+  ArmOptions,
   AssertOptions,
   Assertions,
   ClusterAssertions,

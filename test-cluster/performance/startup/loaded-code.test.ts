@@ -15,7 +15,7 @@ import { allocatePorts } from '@trimaran/test-support/ports'
 import { runOk } from '../../support/run.ts'
 
 /** Detects a subsystem or library that is added to the startup path. */
-const loadedBytesMax = { node: 2_970_000, startCluster: 3_200_000 }
+const loadedBytesMax = { node: 2_970_000, startCluster: 3_225_000 }
 
 /** Patterns for source paths, built-in modules and the names of generated codecs. */
 const unusedFeatures = {

@@ -123,7 +123,7 @@ describe.each([
       /eviction does not apply.*1 failed, 2 passed/s,
     )
     expect(await shell('npx jest fixtures --testTimeout 40000 || true')).toMatch(
-      /● times out.*The test ended while waiting for until.members.*1 failed, 5 passed/s,
+      /'nobody' }\) never fired.*● times out.*while waiting for until.members.*2 failed, 5 passed/s,
     )
     expect(await shell('node --test kill-leader.node.mjs')).toMatch(/pass 1\b/)
   })

@@ -169,9 +169,9 @@ test.each(['29', '30'])(
     const report = async (args: string[], env = {}) =>
       (await run(jest, ['--no-color', ...args], { cwd: project, env: isolatedEnvironment(env) }))
         .stderr
-    // One test of that file times out on purpose.
+    // Two tests of that file fail on purpose.
     expect(await report(['fixtures', '--testTimeout=40000'])).toMatch(
-      /● times out.*1 failed, 5 passed/s,
+      /● never fires.*● times out.*2 failed, 5 passed/s,
     )
     expect(await report(['fallback'], noPrivateApis)).toContain('1 passed, 1 total')
   },

@@ -1,10 +1,9 @@
 /** Faults that take effect once: evicting members and moving a leader. */
 import type { NodeId } from '@trimaran/common'
 import { requireSuccess } from './admin.ts'
-import { badConfig, checkOptionsStrictly, nonEmptyString, optional } from '../support/arguments.ts'
+import { badConfig } from '../support/arguments.ts'
 import { removeMembers } from './remove-members.ts'
 import type { Internals } from './internals.ts'
-import { checkName, checkPartition } from './option-rules.ts'
 import type { EvictOptions } from './fault-api.ts'
 
 export async function evict(
@@ -12,12 +11,6 @@ export async function evict(
   group: string,
   options: EvictOptions = {},
 ): Promise<string[]> {
-  checkName('evict', 'group', group)
-  const rules = {
-    clientId: optional(nonEmptyString('a client ID')),
-    memberId: optional(nonEmptyString('a member ID')),
-  }
-  checkOptionsStrictly<EvictOptions>('evict', rules, options)
   const evicted = await evictWhere(
     parts,
     group,
@@ -61,7 +54,6 @@ export async function moveLeader(
   partition: number,
   to?: NodeId,
 ): Promise<NodeId> {
-  checkPartition('moveLeader', topic, partition)
   const { partitions } = topics.requireTopic('moveLeader', topic)
   const state = partitions[partition]
   if (state === undefined)

@@ -2,18 +2,18 @@ import { ClusterError, LogLevels, randomUuid } from '@trimaran/common'
 import type { ClusterEvent, LogEvent, NodeId } from '@trimaran/common'
 import { storedClusterId } from '@trimaran/config/data-directory'
 import type { VoterAddress } from '@trimaran/config/listeners'
+import { Settings } from '@trimaran/metadata'
 import type { ClusterNode } from '@trimaran/server/node'
 import { openLogger } from '@trimaran/runtime/logger'
 import { systemRandom } from '@trimaran/runtime/random'
 import { type Credentials, buildCredentials } from '@trimaran/local-cluster/secure/credentials'
 import { adminUserName } from '@trimaran/local-cluster/secure/users'
-import { parseDetectionDelay } from '../faults.lazy.ts'
 import type { KillOptions } from './fault-api.ts'
 import type { FailNextOptions } from './requests/fail-next-rule.ts'
-import { warn, warnAboutExtraArguments } from '../support/warnings.ts'
+import { badConfig } from '../support/arguments.ts'
 import { AccessControl } from './access-control.ts'
 import { Admin } from './admin.ts'
-import { argumentCounts } from './argument-counts.ts'
+import { withChecks } from './api/checks.ts'
 import { clockControls } from './clock-controls.ts'
 import { ClusterClock } from './cluster-clock.ts'
 import { SchemaRegistry } from './schema-registry.ts'
@@ -29,12 +29,7 @@ import { logDirControls } from './log-dir-controls.ts'
 import { NodeHandle, type NodeContext } from './node-handle.ts'
 import { dataDirectoryOf, nodeConfig } from './node-config.ts'
 import { NodeHandles } from './node-handles.ts'
-import {
-  checkBootstrapNodeIds,
-  checkOneWayPartition,
-  checkName,
-  checkStartOptions,
-} from './option-rules.ts'
+import { checkStartOptions } from './start-options.ts'
 import type { ConfigValues, NewTopicOptions, OneWayCut, StartClusterOptions } from './options.ts'
 import { partitionSides } from './partition-sides.ts'
 import { SecurityFailures } from './security-failures.ts'
@@ -81,11 +76,12 @@ export class Cluster implements AsyncDisposable {
   #stopping: Promise<void> | null = null
 
   static {
-    warnAboutExtraArguments(Cluster.prototype, argumentCounts)
+    withChecks(Cluster.prototype)
   }
 
   constructor(options: StartClusterOptions) {
-    warnAboutExtraArguments(this.clock, { advance: 1, jump: 1, nowMs: 0 }, 'clock.')
+    withChecks(this.clock, 'clock.')
+    withChecks(this.logDirs, 'logDirs.')
     checkStartOptions(options)
     const { directory, inMemory = true, nodes: count = 3, security = false } = options
     this.#options = options
@@ -207,7 +203,7 @@ export class Cluster implements AsyncDisposable {
 
   /**
    * Returns a user's credentials (`admin` by default), with ready-made configs for common clients.
-   * The configs are empty for a cluster without `security`.
+   * A cluster without `security` has no users, and its configs are empty.
    */
   credentials(user?: User): Credentials {
     if (this.#security !== null)
@@ -215,9 +211,7 @@ export class Cluster implements AsyncDisposable {
         this.#security.credentialsOf(user ?? adminUserName, this.#clock.wallMs()),
       )
     if (user !== undefined)
-      warn(
-        'this cluster has no authentication, so the user is ignored; start it with { security: true }',
-      )
+      throw badConfig('login', ['this cluster has no users; start it with { security: true }'])
     return buildCredentials({ protocol: 'PLAINTEXT' })
   }
 
@@ -270,9 +264,14 @@ export class Cluster implements AsyncDisposable {
    * Kills a node like `kill -9`: no controlled shutdown and no flush. The other nodes see its
    * connections break, at once or after `detectAfterMs`.
    */
-  async kill(nodeId: NodeId, options?: KillOptions): Promise<void> {
-    const delayMs = options === undefined ? null : parseDetectionDelay(this.#nodes, nodeId, options)
-    await this.#nodes.get(nodeId).kill(delayMs ?? (this.timing === 'kafka' ? Infinity : 0))
+  async kill(nodeId: NodeId, { detectAfterMs }: KillOptions = {}): Promise<void> {
+    const handle = this.#nodes.get(nodeId)
+    const sessionMs = new Settings(handle.properties).number('broker.session.timeout.ms')
+    if (detectAfterMs !== undefined && detectAfterMs > sessionMs)
+      throw badConfig('kill', [
+        `detectAfterMs must be from 0 to broker.session.timeout.ms (${sessionMs}), got ${detectAfterMs}`,
+      ])
+    await handle.kill(detectAfterMs ?? (this.timing === 'kafka' ? Infinity : 0))
     await this.#registry.whenDrained()
   }
 
@@ -296,7 +295,6 @@ export class Cluster implements AsyncDisposable {
    * nodes listed in `contacts`. Resolves with its ID when it is ready.
    */
   async addNode(contacts: readonly NodeId[] = this.nodeIds): Promise<NodeId> {
-    checkBootstrapNodeIds(contacts)
     const nodeId = Math.max(...this.nodeIds) + 1
     const bootstrapServers = this.#nodes.formatBootstrapServers(contacts)
     const options = {
@@ -378,6 +376,8 @@ export class Cluster implements AsyncDisposable {
     await this.closeClients()
     this.throwIfStopped()
     this.#requestFaults.cancelAll()
+    // A test that resets its cluster has cancelled the faults itself.
+    this.#requestFaults.takeUnfired()
     this.#clock.jump(realClock.wallMs())
     this.heal()
     await Promise.all(this.#nodes.all.map(handle => handle.clearFaults()))
@@ -420,9 +420,7 @@ export class Cluster implements AsyncDisposable {
   }
 
   /** Drops traffic from the nodes in `from` to those in `to`. The other direction still works. */
-  partitionOneWay(cut: OneWayCut): void {
-    checkOneWayPartition(cut)
-    const { from, to } = cut
+  partitionOneWay({ from, to }: OneWayCut): void {
     for (const nodeId of [...from, ...to]) this.#nodes.get(nodeId)
     for (const sender of from) for (const receiver of to) this.#linkFaults.block(sender, receiver)
   }
@@ -462,7 +460,7 @@ export class Cluster implements AsyncDisposable {
    * is no leader or it is down.
    */
   leaderOf(topic: string, partition: number): NodeId | null {
-    return this.#topics.leaderOf(topic, partition)
+    return this.#nodes.leaderOf(topic, partition)
   }
 
   /** Returns the active controller, or null. Among several claimants, the newest epoch wins. */
@@ -534,17 +532,14 @@ export class Cluster implements AsyncDisposable {
 
   /**
    * Returns the coordinator of a group, which need not exist yet. Returns null if that node is
-   * down, or before any group exists. Given a transactional ID that is not also a group ID, it
-   * warns and returns `transactionCoordinatorOf`.
+   * down, or before any group exists. Throws for a transactional ID that is not also a group ID.
    */
   coordinatorOf(group: string): NodeId | null {
-    checkName('coordinatorOf', 'group', group)
-    if (!isTransactionalId(this.#nodes, group) || !this.#groups.isUnknown(group))
-      return this.#groups.coordinatorOf(group)
-    warn(
-      `coordinatorOf: '${group}' is a transactional ID, not a group; use transactionCoordinatorOf`,
-    )
-    return this.transactionCoordinatorOf(group)
+    if (isTransactionalId(this.#nodes, group) && this.#groups.isUnknown(group))
+      throw badConfig('coordinatorOf', [
+        `'${group}' is a transactional ID, not a group; use transactionCoordinatorOf`,
+      ])
+    return this.#groups.coordinatorOf(group)
   }
 
   /**
@@ -552,7 +547,6 @@ export class Cluster implements AsyncDisposable {
    * node is down, or before any transactional producer exists.
    */
   transactionCoordinatorOf(transactionalId: string): NodeId | null {
-    checkName('transactionCoordinatorOf', 'transaction', transactionalId)
     return transactionCoordinatorOf(this.#nodes, transactionalId)
   }
 

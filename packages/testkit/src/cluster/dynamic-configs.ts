@@ -7,12 +7,13 @@ import {
   deadLetterFormatVersion,
   deadLetterShareVersion,
   featureLevelOf,
+  groupConfigs,
   type Image,
   minIsrOriginKey,
   toggleableFeatures,
 } from '@trimaran/metadata'
+import { reportProblems, unknownOptionMessage } from '../support/arguments.ts'
 import { type Admin, requireSuccess } from './admin.ts'
-import { checkGroupSettings } from './option-rules.ts'
 import { stringifyConfigs, type ConfigValues } from './options.ts'
 
 type ResourceChanges = ControllerRequests['alterConfigs']['request']['resources'][number]
@@ -47,7 +48,12 @@ export class DynamicConfigs {
   }
 
   async configureGroup(groupId: string, settings: ConfigValues): Promise<void> {
-    checkGroupSettings(groupId, settings)
+    // The controller validates the values, because their bounds depend on the cluster's config.
+    const unknown = Object.keys(settings).filter(key => !groupConfigs.has(key))
+    reportProblems(
+      'configureGroup',
+      unknown.map(key => unknownOptionMessage(key, [...groupConfigs.keys()])),
+    )
     const changes = diffConfigs(undefined, new Map(Object.entries(stringifyConfigs(settings))))
     const resource = { resourceType: 'group', resourceName: groupId, changes } as const
     // Each update waits to see its own values, which a concurrent one could overwrite first.

@@ -2,14 +2,7 @@ import type { ClusterEvent, EventId, EventKind, NodeId, Offset } from '@trimaran
 import { metadataOffsetOf } from '@trimaran/journal/file-format'
 import { isAboutPartition } from '@trimaran/journal/partition-ranges'
 import { isEmittedKind } from '../diagnostics.lazy.ts'
-import {
-  checkOptions,
-  mustBe,
-  isObject,
-  optional,
-  nonEmptyString,
-  integer,
-} from '../support/arguments.ts'
+import { badConfig } from '../support/arguments.ts'
 
 /**
  * Selects cluster events, such as elections and ISR changes, which nodes record in their journals.
@@ -30,25 +23,15 @@ export interface EventFilter<Kind extends EventKind = EventKind> {
 /** About 5 MB. A long-running cluster keeps the newest events. */
 const eventsMax = 10_000
 
-/** Validates a filter. A bare kind is shorthand for `{ kind }`. */
+/** Rejects a filter that no event could match. A bare kind is shorthand for `{ kind }`. */
 export function parseEventFilter(method: string, given: EventKind | EventFilter): EventFilter {
   const filter = typeof given === 'string' ? { kind: given } : given
-  const rules = {
-    kind: optional(mustBe('an event kind listed in docs/reference/events.md', isEmittedKind)),
-    node: optional(integer('a node ID')),
-    topic: optional(nonEmptyString('a topic name')),
-    partition: optional(
-      mustBe(
-        'a partition number, given together with topic',
-        value => Number.isInteger(value) && filter.topic !== undefined,
-      ),
-    ),
-    group: optional(nonEmptyString('a group ID')),
-    after: optional(
-      mustBe('an event', value => isObject(value) && typeof value['id'] === 'string'),
-    ),
-  }
-  checkOptions(method, rules, filter, { type: 'kind', nodeId: 'node', groupId: 'group' })
+  if (filter.kind !== undefined && !isEmittedKind(filter.kind))
+    throw badConfig(method, [
+      `kind must be an event kind listed in docs/reference/events.md, got '${filter.kind}'`,
+    ])
+  if (filter.partition !== undefined && filter.topic === undefined)
+    throw badConfig(method, ['partition must be given together with topic'])
   return filter
 }
 

@@ -52,8 +52,14 @@ export interface Requests {
   all(selector?: RequestSelector): LoggedRequest[]
 }
 
+/** The option that all methods for arming a fault share. */
+export interface ArmOptions {
+  /** Lets the test pass although the fault never fires. */
+  readonly optional?: boolean
+}
+
 /** The options of `holdNext`. */
-export interface HoldOptions extends RequestSelector {
+export interface HoldOptions extends RequestSelector, ArmOptions {
   readonly api: ApiName | number
   /** The number of matching requests to let through first. */
   readonly skip?: number
@@ -72,7 +78,7 @@ export interface Hold {
 }
 
 /** The options of `cutOff`. */
-export interface CutOffOptions {
+export interface CutOffOptions extends ArmOptions {
   readonly clientId: string
   /** Cuts the client off from this node only. */
   readonly nodeId?: NodeId
@@ -119,7 +125,7 @@ export interface FaultStatus extends NamedFault {
 export interface Faults {
   list(): NamedFault[]
   /** Arms a fault. Call it before the application starts. */
-  inject(name: FaultName, scope?: FaultScope): void
+  inject(name: FaultName, options?: FaultScope & ArmOptions): void
   /** Returns null if no fault was injected since the last `reset`. */
   status(): FaultStatus | null
   /** Ends a crash: removes the stopped application's group members, and accepts clients again. */
@@ -134,6 +140,11 @@ export interface Faults {
    * if a group of the application has stopped consuming its input. Call it after the assertions.
    */
   verify(options?: { readonly allowStopped?: boolean }): Promise<void>
+  /**
+   * Rejects if a fault from `inject`, `failNext`, `holdNext` or `cutOff` has not fired, unless it
+   * is optional or the test has cancelled it. The fixtures check this after each test.
+   */
+  verifyFired(): Promise<void>
 }
 
 /** A topic name, an array that the application appends to, or a function that reads its effects. */

@@ -8,7 +8,6 @@ import { requireSuccess } from './admin.ts'
 import { committedLag, mayHaveConsumed, shareGroupLag } from './lag.ts'
 import type { NodeHandles } from './node-handles.ts'
 import type { Waits } from './waits.ts'
-import { checkName } from './option-rules.ts'
 import { isShareGroup, removeMembers } from './remove-members.ts'
 import type { Offsets } from './requests/failed-commits.ts'
 
@@ -44,14 +43,11 @@ export class Groups {
   }
 
   membersOf(groupId: string): number {
-    checkName('membersOf', 'group', groupId)
     return this.coordinator(groupId)?.summaryOf(groupId)?.size ?? 0
   }
 
   /** `assumed` replaces committed offsets. */
   lagOf(groupId: string, topic?: string, assumed?: Offsets): number {
-    checkName('lagOf', 'group', groupId)
-    if (topic !== undefined) checkName('lagOf', 'topic', topic)
     const coordinator = this.coordinator(groupId)
     // Until the first group is created, the offsets topic does not exist and nothing is committed.
     if (coordinator === null && this.#offsetsTopic !== undefined) return Infinity
@@ -61,7 +57,6 @@ export class Groups {
   }
 
   async delete(groupId: string): Promise<void> {
-    checkName('deleteGroup', 'group', groupId)
     const errorCode = await this.#forceDelete(groupId)
     const isMissing = errorCode === errorCodes.GROUP_ID_NOT_FOUND
     const errorMessage = isMissing

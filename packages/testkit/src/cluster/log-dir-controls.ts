@@ -1,5 +1,4 @@
 import type { NodeId } from '@trimaran/common'
-import { warnAboutExtraArguments } from '../support/warnings.ts'
 import type { Admin } from './admin.ts'
 import { badConfig } from '../support/arguments.ts'
 import type { LogDirAction } from './log-dir-faults.ts'
@@ -18,12 +17,10 @@ export function logDirControls(
       ])
     await handle.logDirFaults.change(action, path, { admin, handle, restart })
   }
-  const controls: LogDirControls = {
+  return {
     paths: nodeId => [...admin.nodes.get(nodeId).logDirs],
     fail: change('fail'),
     repair: change('repair'),
     replace: change('replace'),
   }
-  warnAboutExtraArguments(controls, { paths: 1, fail: 2, repair: 2, replace: 2 }, 'logDirs.')
-  return controls
 }

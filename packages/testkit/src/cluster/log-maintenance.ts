@@ -3,7 +3,6 @@ import { effectiveTopicConfig, emptyImage, type TopicImage } from '@trimaran/met
 import { errorCodes, errorInfo } from '@trimaran/protocol'
 import type { Admin } from './admin.ts'
 import type { Topics } from './topics.ts'
-import { checkName } from './option-rules.ts'
 
 /** How long a leader waits for its followers to advance their log start offsets. */
 const requestTimeoutMs = 10_000
@@ -24,7 +23,6 @@ export class LogMaintenance {
    * each other forever.
    */
   compact(name: string): Promise<void> {
-    checkName('compact', 'topic', name)
     return this.#compactions.run(() => this.#compact(name))
   }
 
@@ -44,7 +42,6 @@ export class LogMaintenance {
   }
 
   async expire(name: string): Promise<void> {
-    checkName('expire', 'topic', name)
     const topic = this.#topic('expire', name, 'delete')
     const expired = topic.partitions.map(({ partition }) =>
       this.#admin.waits.retryUntil(async () => {

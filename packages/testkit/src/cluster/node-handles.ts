@@ -1,10 +1,8 @@
-import { types } from 'node:util'
 import { ClusterError, must, type NodeId } from '@trimaran/common'
 import type { VoterAddress } from '@trimaran/config/listeners'
 import { partitionFor } from '@trimaran/coordinator'
 import { type Image, Settings } from '@trimaran/metadata'
 import type { ClusterNode } from '@trimaran/server/node'
-import { formatValue } from '../support/warnings.ts'
 import type { LinkFaults } from './link-faults.ts'
 import type { NodeHandle } from './node-handle.ts'
 import { loopbackHost } from './node-config.ts'
@@ -36,7 +34,7 @@ export class NodeHandles {
     if (handle !== undefined) return handle
     throw new ClusterError(
       'BAD_CONFIG',
-      `${invalidNodeText(nodeId)}; the nodes are ${this.ids.join(', ')}`,
+      `there is no node ${nodeId}; the nodes are ${this.ids.join(', ')}`,
     )
   }
 
@@ -166,14 +164,6 @@ export class NodeHandles {
     if (down.length === 0) return 'all nodes are running'
     return down.map(({ nodeId, state }) => `node ${nodeId} is ${state}`).join(', ')
   }
-}
-
-function invalidNodeText(given: unknown): string {
-  if (typeof given === 'number') return `there is no node ${given}`
-  if (given === null)
-    return 'expected a node ID, got null (leaderOf, coordinatorOf and controller return null for an unknown name, or if no running node has the role)'
-  if (types.isPromise(given)) return 'expected a node ID, got a promise (is an await missing?)'
-  return `expected a numeric node ID, got ${formatValue(given)}`
 }
 
 const epochOf = ({ node }: NodeHandle): number => node?.raft.status.epoch ?? -1

@@ -1,6 +1,5 @@
 import { ClusterError, type NodeId } from '@trimaran/common'
 import type { NodeHandles } from './node-handles.ts'
-import { checkGroupsOfNodes } from './option-rules.ts'
 
 type NodeGroups = readonly (readonly NodeId[])[]
 
@@ -9,12 +8,11 @@ type NodeGroups = readonly (readonly NodeId[])[]
  * group is partitioned from all other nodes.
  */
 export function partitionSides(nodes: NodeHandles, groups: NodeGroups): NodeGroups {
-  checkGroupsOfNodes(groups)
   const listed = groups.flat()
   for (const nodeId of listed) nodes.get(nodeId)
   const duplicate = listed.find((nodeId, index) => listed.indexOf(nodeId) !== index)
   if (duplicate !== undefined)
     throw new ClusterError('BAD_CONFIG', `node ${duplicate} is listed twice in the partition`)
   const rest = nodes.ids.filter(nodeId => !listed.includes(nodeId))
-  return groups.length === 1 ? [...groups, rest] : groups
+  return groups.length === 1 && rest.length > 0 ? [...groups, rest] : groups
 }

@@ -4,7 +4,7 @@ import { apis } from '@trimaran/protocol'
 import type { ConnectionContext } from '@trimaran/protocol/connection'
 import type { PendingResponse, HandlesRequests } from '@trimaran/server/node-host'
 import type { Offsets } from './requests/failed-commits.ts'
-import { Interceptor } from '../faults.lazy.ts'
+import { ArmedFaults, Interceptor } from '../faults.lazy.ts'
 import type { PauseGate } from './pause-gate.ts'
 
 /** The handle returned by `failNext` and `cutOff`. */
@@ -18,7 +18,7 @@ export interface Failure {
    * no limit. Rejects if the failure is cancelled first.
    */
   readonly happened: Promise<void>
-  /** Cancels the failure, so that no further requests fail. */
+  /** Cancels the failure, so that no further requests fail. It then need not have fired. */
   cancel(): void
 }
 
@@ -36,6 +36,7 @@ export interface IncomingRequest {
 export class RequestFaults {
   /** Null until a test uses request faults, so that other clusters neither load nor run them. */
   interceptor: Interceptor | null = null
+  #armed: ArmedFaults | null = null
   readonly #clock: Clock
   readonly #requireNode: (nodeId: NodeId) => void
 
@@ -44,8 +45,18 @@ export class RequestFaults {
     this.#requireNode = requireNode
   }
 
+  /** Unlike the interceptor, it outlasts `stop`, after which a test must still fail. */
+  get armed(): ArmedFaults {
+    return (this.#armed ??= new ArmedFaults())
+  }
+
+  /** Describes the faults that never fired, and forgets them. */
+  takeUnfired(): string[] {
+    return this.#armed?.takeUnfired() ?? []
+  }
+
   enable(): Interceptor {
-    return (this.interceptor ??= new Interceptor(this.#clock, this.#requireNode))
+    return (this.interceptor ??= new Interceptor(this.#clock, this.#requireNode, this.armed))
   }
 
   cancelAll(): void {

@@ -7,51 +7,12 @@ import type { NewRecord, StoredRecord } from './records/record.ts'
 import type { ApplicationFaults, ClusterAssertions } from './fault-api.ts'
 
 /** The members that in-process and remote clusters have in common. */
-type Shared = Pick<
-  Cluster,
-  | 'brokers'
-  | 'bootstrapServers'
-  | 'registryUrl'
-  | 'registryUrls'
-  | 'clusterId'
-  | 'credentials'
-  | 'nodeIds'
-  | 'timing'
-  | 'kill'
-  | 'restart'
-  | 'stop'
-  | 'pause'
-  | 'resume'
-  | 'addNode'
-  | 'addVoter'
-  | 'removeVoter'
-  | 'partition'
-  | 'partitionOneWay'
-  | 'heal'
-  | 'failNext'
-  | 'clock'
-  | 'logDirs'
-  | 'leaderOf'
-  | 'controller'
-  | 'coordinatorOf'
-  | 'transactionCoordinatorOf'
-  | 'explain'
-  | 'deleteTopic'
-  | 'compact'
-  | 'expire'
-  | 'topicNames'
-  | 'configureGroup'
-  | 'deleteGroup'
-  | 'groupIds'
-  | 'membersOf'
-  | 'lagOf'
-  | 'reset'
->
+type Shared = Omit<Cluster, 'start' | 'node' | 'consoleUrl' | 'consoleLink' | 'createTopic'>
 
 /**
  * The cluster API available to tests: lifecycle, fault injection, records, inspection and waits.
  */
-export interface TestCluster extends Shared, ApplicationFaults, AsyncDisposable {
+export interface TestCluster extends Shared, ApplicationFaults {
   /**
    * Creates a topic. Resolves when it has propagated to all reachable nodes, every partition has a
    * leader, and `records` are stored.

@@ -1,11 +1,23 @@
 import { internalTopics } from '@trimaran/broker'
-import { ClusterError, type NodeId } from '@trimaran/common'
-import type { TopicImage } from '@trimaran/metadata'
+import { ClusterError } from '@trimaran/common'
+import { parseConfigValue, topicConfigs, type TopicImage } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
+import { reportProblems, unknownOptionMessage } from '../support/arguments.ts'
 import { listNames } from '../support/warnings.ts'
 import { type Admin, requireSuccess } from './admin.ts'
-import { stringifyConfigs, type NewTopicOptions } from './options.ts'
-import { checkLeaderOf, checkName, checkNewTopic } from './option-rules.ts'
+import { type ConfigValues, stringifyConfigs, type NewTopicOptions } from './options.ts'
+
+/** Unlike the controller's errors, these suggest a key and name the valid values. */
+export function checkTopicConfigs(configs: ConfigValues): void {
+  const problems = Object.entries(configs).flatMap(([key, value]) => {
+    const def = topicConfigs.get(key)
+    if (def === undefined) return unknownOptionMessage(key, [...topicConfigs.keys()])
+    const parsed = parseConfigValue(def, String(value))
+    if (parsed.ok) return []
+    return def.validText === '' ? parsed.error : `${parsed.error} (valid: ${def.validText})`
+  })
+  reportProblems('createTopic', problems)
+}
 
 /** Creates, lists and deletes the topics of an in-process cluster. */
 export class Topics {
@@ -33,22 +45,17 @@ export class Topics {
     })
   }
 
-  leaderOf(topic: string, partition: number): NodeId | null {
-    checkLeaderOf(topic, partition)
-    return this.#admin.nodes.leaderOf(topic, partition)
-  }
-
   async create(options: NewTopicOptions): Promise<void> {
-    checkNewTopic(options)
-    const { name, partitions, replicationFactor, configs } = options
+    const { name, partitions, replicationFactor, configs = {} } = options
+    checkTopicConfigs(configs)
     const { topics } = await this.#admin.request('createTopics', {
       validateOnly: false,
       client: null,
       topics: [
         {
           name,
-          partitionCount: Number(partitions ?? -1),
-          replicationFactor: Number(replicationFactor ?? Math.min(3, this.#admin.nodes.ids.length)),
+          partitionCount: partitions ?? -1,
+          replicationFactor: replicationFactor ?? Math.min(3, this.#admin.nodes.ids.length),
           assignments: [],
           configs: Object.entries(stringifyConfigs(configs)).map(([key, value]) => ({
             name: key,
@@ -65,7 +72,6 @@ export class Topics {
   }
 
   async delete(name: string): Promise<void> {
-    checkName('deleteTopic', 'topic', name)
     this.requireTopic('deleteTopic', name)
     await this.#delete([name], false)
   }

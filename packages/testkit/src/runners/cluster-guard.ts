@@ -1,23 +1,9 @@
 import { types } from 'node:util'
 import type { LocalCluster } from '../local-cluster.ts'
-import { syncMethods } from './cluster-methods.ts'
+import { allMethods, isMethodGroup } from '../cluster/api/methods.ts'
+import { internals } from '../cluster/internals.ts'
 import { testEndedError } from './host/host-protocol.ts'
 import { UnawaitedAssertions } from './unawaited-assertions.ts'
-
-/** The synchronous cluster methods. After the test has ended, they throw instead of rejecting. */
-const throwingMethods: ReadonlySet<string> = new Set([
-  ...syncMethods,
-  'connect',
-  'consoleLink',
-  'credentials',
-  'cutOff',
-  'endWaitsIn',
-  'explain',
-  'failNext',
-  'faults.progress',
-  'holdNext',
-  'node',
-])
 
 /**
  * One test's access to a cluster. A runner cannot abort a test function that has timed out, so the
@@ -51,6 +37,11 @@ export class ClusterGuard {
     return [`The test ended while waiting for ${methods}.\n\n${String(this.#target.explain())}`]
   }
 
+  /** Describes the test's faults that never fired, once. */
+  takeUnfiredFaults(): string[] {
+    return this.#isRevoked ? [] : (internals.get(this.#target)?.requestFaults.takeUnfired() ?? [])
+  }
+
   #createProxy<Owner extends object>(owner: Owner, prefix: string): Owner {
     // Private fields are not accessible through a proxy, so the target is always the receiver.
     return new Proxy(owner, {
@@ -62,8 +53,7 @@ export class ClusterGuard {
           return (...args: unknown[]) => this.#call(method, () => member.apply(owner, args))
         if (method === 'assert')
           return this.unawaited.watch(this.#createProxy(this.#target.assert, 'assert.'))
-        if (['clock', 'events', 'faults', 'logDirs', 'requests', 'until'].includes(method))
-          return this.#createProxy(member as object, `${method}.`)
+        if (isMethodGroup(method)) return this.#createProxy(member as object, `${method}.`)
         if (this.#isRevoked && method !== 'clusterId') throw testEndedError(method)
         return member
       },
@@ -76,7 +66,7 @@ export class ClusterGuard {
 
   #call(method: string, call: () => unknown): unknown {
     if (this.#isRevoked) {
-      if (throwingMethods.has(method)) throw testEndedError(method)
+      if (allMethods.get(method)?.kind === 'sync') throw testEndedError(method)
       return Promise.reject(testEndedError(method))
     }
     const result = call()

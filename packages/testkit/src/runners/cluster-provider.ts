@@ -9,6 +9,8 @@ import type { TestCluster } from '../cluster/test-cluster.ts'
 /** A clean cluster, reserved for one test. */
 export interface Lease {
   readonly assertions: UnawaitedAssertions
+  /** Describes the faults that the test armed and that never fired. Each is reported once. */
+  takeUnfiredFaults(): Promise<string[]>
   /** Returns the cluster for the test to use. The test's waits time out after `waitMs`. */
   begin(waitMs: number): TestCluster
   /**
@@ -92,6 +94,7 @@ export class HostProvider implements ClusterProvider {
     const cluster = await RemoteCluster.acquire(await this.#open(), options)
     return {
       assertions: cluster.unawaited,
+      takeUnfiredFaults: () => cluster.takeUnfiredFaults(),
       begin: waitMs => {
         cluster.endWaitsIn(waitMs)
         return cluster

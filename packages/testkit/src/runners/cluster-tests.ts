@@ -166,9 +166,15 @@ async function endAndWarn(lease: Lease, hasFailed: boolean): Promise<void> {
   else await endLease(lease, false)
 }
 
+/** Describes what makes a passed test prove nothing. Each mistake is reported only once. */
+export const findMistakes = async (lease: Lease, hasFailed: boolean): Promise<string[]> => [
+  ...(await lease.assertions.end(hasFailed)),
+  ...(await lease.takeUnfiredFaults()),
+]
+
 /** Ends the lease, and resolves with the problems that the runner has not reported. */
 export const releaseLease = async (lease: Lease, hasFailed: boolean): Promise<string[]> => [
-  ...(await lease.assertions.end(hasFailed)),
+  ...(await findMistakes(lease, hasFailed)),
   ...(await lease.end(hasFailed)),
 ]
 

@@ -16,7 +16,13 @@ import { runInThisContext } from 'node:vm'
 import type { StartClusterOptions } from '../index.ts'
 import { warn } from '../support/warnings.ts'
 import { type Lease, openProvider, waitTimeoutFor } from './cluster-provider.ts'
-import { type Fixtures, furtherClusters, releaseLease, throwReports } from './cluster-tests.ts'
+import {
+  findMistakes,
+  type Fixtures,
+  furtherClusters,
+  releaseLease,
+  throwReports,
+} from './cluster-tests.ts'
 import type { UnderFaults, WithFaults } from '../checker/sweep/under-faults.ts'
 import { faultTests } from '../assertions.lazy.ts'
 
@@ -143,7 +149,7 @@ export const testWith = (options: StartClusterOptions): WithFaults<NodeTest> => 
       acquired.hasFailed = context.signal.aborted
       // The lease ends too late to fail the test.
       if (!acquired.hasFailed)
-        context.after(async () => throwReports(await lease.assertions.end(false)))
+        context.after(async () => throwReports(await findMistakes(lease, false)))
     })
   }
   const underFaults: UnderFaults = (...args) => {

@@ -70,6 +70,7 @@ export class ClusterPool {
     let hasEnded = false
     return {
       assertions: guard.unawaited,
+      takeUnfiredFaults: async () => guard.takeUnfiredFaults(),
       begin: waitMs => {
         if (hasEnded) return guard.cluster
         isUnused = false

@@ -53,6 +53,8 @@ export const testWith = (options: StartClusterOptions): WithFaults<TestAPI<Fixtu
         // A failed start fails only the tests that use the cluster.
         const lease = await acquiring.catch(() => null)
         await use(() => acquiring)
+        // A test that skips itself may do so before its faults have fired.
+        if (task.result?.state === 'skip') await lease?.takeUnfiredFaults()
         if (lease !== null) await endLease(lease, task.result?.state === 'fail')
       },
       { auto: true },

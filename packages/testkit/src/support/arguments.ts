@@ -1,149 +1,109 @@
-/** Composable rules that validate the arguments of the test cluster API at run time. */
-import { ClusterError } from '@trimaran/common'
-import { findClosestMatch } from '@trimaran/config/known-keys'
-import { formatValue, warn } from './warnings.ts'
-
-/** A string is an error that fails the call. A warning lets it continue. */
-export type Problem = string | { readonly warning: string }
-
 /**
- * Validates the value of an option and returns its problems, such as
- * `partitions must be a positive integer, got '3'`. Test runners do not check types, so the value
- * can be anything.
+ * Validates arguments with valibot, because test runners do not check types. A rule is a schema
+ * whose messages continue a sentence that starts with the value's name.
  */
-export type Rule = (value: unknown, name: string) => readonly Problem[]
+import { ClusterError } from '@trimaran/common'
+import { findClosestMatch } from '../suggestions.lazy.ts'
+import * as v from 'valibot'
+import { nameForSynonym } from './option-synonyms.ts'
+import { formatValue } from './warnings.ts'
 
-export type Rules<T> = { readonly [K in keyof Required<T>]: Rule }
+export { optional } from 'valibot'
 
-export const mustBe =
-  (expected: string, predicate: (value: unknown) => boolean): Rule =>
-  (value, name) =>
-    predicate(value) ? [] : [`${name} must be ${expected}, got ${formatValue(value)}`]
+export type Rule = v.GenericSchema
+/** Fails to compile when a type gains an option that has no rule. */
+export type Rules<T = Record<string, unknown>> = { readonly [K in keyof Required<T>]: Rule }
 
-export const optional =
-  (rule: Rule): Rule =>
-  (value, name) =>
-    value === undefined ? [] : rule(value, name)
+/** Keeps the message about a long list of invalid records readable. */
+const problemsMax = 10
+/** Node's timers overflow above this delay. */
+const timerMsMax = 2 ** 31 - 1
 
-export const required =
-  (rule: Rule): Rule =>
-  (value, name) =>
-    value === undefined ? [`${name} is missing`] : rule(value, name)
+/** Gives a schema messages such as `must be a positive integer, got '3'`. */
+export const expecting = (expected: string, schema: Rule): Rule =>
+  v.message(schema, ({ input }) => `must be ${expected}, got ${formatValue(input)}`)
 
-/** Downgrades errors to warnings for invalid values that an earlier release accepted. */
-export const warnOnlyIf =
-  (wasAccepted: (value: unknown) => boolean, rule: Rule): Rule =>
-  (value, name) =>
-    rule(value, name).map(problem =>
-      wasAccepted(value) ? { warning: problemText(problem) } : problem,
-    )
+export const mustBe = (expected: string, predicate: (value: unknown) => boolean): Rule =>
+  expecting(expected, v.custom(predicate))
 
-export const warnOnly = (rule: Rule): Rule => warnOnlyIf(() => true, rule)
+export const booleanRule = expecting('true or false', v.boolean())
 
-export const booleanRule = mustBe('true or false', value => typeof value === 'boolean')
+export const oneOf = (choices: readonly string[]): Rule =>
+  expecting(`one of ${choices.join(', ')}`, v.picklist(choices))
 
-export const oneOf = (choices: readonly unknown[]): Rule =>
-  mustBe(`one of ${choices.join(', ')}`, value => choices.includes(value))
-
-export const integer = (expected: string, min = 0, max = Infinity): Rule =>
-  mustBe(expected, value => Number.isInteger(value) && Number(value) >= min && Number(value) <= max)
+export const integer = (expected: string, min = 0, max = Number.MAX_SAFE_INTEGER): Rule =>
+  expecting(expected, v.pipe(v.number(), v.integer(), v.minValue(min), v.maxValue(max)))
 
 export const nonEmptyString = (expected: string): Rule =>
-  mustBe(expected, value => typeof value === 'string' && value !== '')
+  expecting(expected, v.pipe(v.string(), v.nonEmpty()))
 
-export const durationRule = mustBe(
+export const durationRule = expecting(
   'a number of milliseconds',
-  value => Number.isFinite(value) && Number(value) >= 0,
+  v.pipe(v.number(), v.minValue(0), v.maxValue(timerMsMax, `must be at most ${timerMsMax}`)),
 )
 
-/** Applies `rule` to each entry of an object. `rule` returns the entry's problem, or null. */
-export const eachEntry =
-  (rule: (key: string, value: unknown) => Problem | null): Rule =>
-  (value, name) =>
-    isObject(value)
-      ? Object.entries(value).flatMap(([key, entryValue]) => rule(key, entryValue) ?? [])
-      : [
-          notAnObject(
-            value,
-            `${name} must be an object of keys and values, got ${formatValue(value)}`,
-          ),
-        ]
+/** Unlike valibot, it does not take an array, a map or a promise for an object without fields. */
+export const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
+  Object.prototype.toString.call(value) === '[object Object]'
 
-/** Earlier releases treated a value without keys as an empty object, so that is only a warning. */
-const notAnObject = (value: unknown, message: string): Problem =>
-  Object.keys(value ?? {}).length === 0 ? { warning: message } : message
+/** An object with any keys. */
+export const recordOf = (rule: Rule): Rule =>
+  v.pipe(mustBe('an object of keys and values', isObject), v.record(v.string(), rule) as Rule)
 
-/**
- * Validates a method's options and reports all problems together. Unknown options are ignored with
- * a warning. `aliases` maps the option names of other libraries to ours, for suggestions.
- */
-export function checkOptions<T extends object>(
-  method: string,
-  rules: Rules<T>,
-  given: T,
-  aliases: Readonly<Record<string, keyof T & string>> = {},
-): void {
+/** An object with only these fields. Another value is not printed, as it may be a password. */
+export function fields(rules: Rules): Rule {
   const names = Object.keys(rules)
-  if (!isObject(given)) throw badConfig(method, [notOptionsMessage(names[0], given)])
-  const values: Readonly<Record<string, unknown>> = given
-  const unknown = Object.keys(values).filter(key => !names.includes(key))
-  const findProblems = (name: string, rule: Rule): readonly Problem[] => {
-    const problems = rule(values[name], name)
-    const isMisnamed = values[name] === undefined && unknown.some(key => aliases[key] === name)
-    // If the option was passed under an alias, the unknown-option message already explains why it
-    // is missing. Replace its own problems with empty strings, which fail the call but are not
-    // printed.
-    return isMisnamed ? problems.map(() => '') : problems
-  }
-  reportProblems(method, [
-    ...unknown.map(key => ({ warning: unknownOptionMessage(key, names, aliases[key]) })),
-    ...Object.entries<Rule>(rules).flatMap(([name, rule]) => findProblems(name, rule)),
-  ])
-}
-
-const notOptionsMessage = (example: string | undefined, given: unknown): string =>
-  `expected an options object such as { ${example}: … }, got ${formatValue(given)}`
-
-/** For a method whose earlier releases ignored other values. Warns if it returns false. */
-export function checkIsOptionsObject(method: string, example: string, given: unknown): boolean {
-  if (!isObject(given)) warn(`${method}: ${notOptionsMessage(example, given)}`)
-  return isObject(given)
-}
-
-/** Like `checkOptions`, but rejects unknown options. */
-export const checkOptionsStrictly: typeof checkOptions = (method, rules, given, aliases = {}) => {
-  const names = Object.keys(rules)
-  const unknown = Object.keys(isObject(given) ? given : {}).filter(key => !names.includes(key))
-  reportProblems(
-    method,
-    unknown.map(key => unknownOptionMessage(key, names, aliases[key])),
+  // valibot stops at the first unknown key.
+  const listUnknown = ({ path }: v.StrictObjectIssue): string =>
+    Object.keys(path?.[0].input ?? {})
+      .filter(key => !names.includes(key))
+      .map(key => unknownOptionMessage(key, names))
+      .join('; ')
+  return v.pipe(
+    v.custom(isObject, `must be an object with the fields ${names.join(', ')}`),
+    v.strictObject(rules, listUnknown) as Rule,
   )
-  checkOptions(method, rules, given)
 }
 
-/** Throws BAD_CONFIG with all problems if any is an error. Otherwise emits them as warnings. */
-export function reportProblems(method: string, problems: readonly Problem[]): void {
-  const texts = problems.map(problemText).filter(message => message !== '')
-  if (problems.some(problem => typeof problem === 'string')) throw badConfig(method, texts)
-  for (const message of texts) warn(`${method}: ${message}`)
+export const allOptional = <T>(rules: Rules<T>): Rules<T> =>
+  Object.fromEntries(
+    Object.entries<Rule>(rules).map(([name, rule]) => [name, v.optional(rule)]),
+  ) as Rules as Rules<T>
+
+/** Returns sentences such as `partitions must be a positive integer, got '3'`. */
+export function findProblems(rule: Rule, value: unknown, name = ''): string[] {
+  const { issues = [] } = v.safeParse(rule, value, { abortPipeEarly: true })
+  const isUnknownKey = ({ expected }: v.GenericIssue): boolean => expected === 'never'
+  // An unknown option comes first, because it often explains why another one is missing.
+  const sorted = issues.toSorted((a, b) => Number(isUnknownKey(b)) - Number(isUnknownKey(a)))
+  return sorted.slice(0, problemsMax).map(issue => {
+    const steps = (issue.path ?? []).map(({ key }) =>
+      typeof key === 'number' ? `[${key}]` : `.${String(key)}`,
+    )
+    if (isUnknownKey(issue)) steps.pop()
+    const path = `${name}${steps.join('')}`.replace(/^\./, '')
+    if (isUnknownKey(issue)) return path === '' ? issue.message : `${path}: ${issue.message}`
+    return `${path} ${issue.input === undefined ? 'is missing' : issue.message}`
+  })
 }
 
-const problemText = (problem: Problem): string =>
-  typeof problem === 'string' ? problem : problem.warning
+/** Throws BAD_CONFIG with all problems of an options object, including unknown options. */
+export function validateOptions<T>(method: string, rules: Rules<T>, given: unknown): void {
+  if (isObject(given)) return reportProblems(method, findProblems(fields(rules), given))
+  const example = Object.keys(rules).map(name => ` such as { ${name}: … }`)[0] ?? ''
+  throw badConfig(method, [`expected an options object${example}, got ${formatValue(given)}`])
+}
+
+export function reportProblems(method: string, problems: readonly string[]): void {
+  if (problems.length > 0) throw badConfig(method, problems)
+}
 
 export const badConfig = (method: string, problems: readonly string[]): ClusterError =>
   new ClusterError('BAD_CONFIG', `${method}: ${problems.join('; ')}`)
 
 /** Describes an unknown option, with the most likely intended name. */
-export function unknownOptionMessage(
-  key: string,
-  names: Iterable<string>,
-  suggestion: string | undefined = findClosestMatch(key, names) ?? undefined,
-): string {
-  const advice =
-    suggestion === undefined ? `valid names are ${[...names].join(', ')}` : `use '${suggestion}'`
-  return `unknown option '${key}', ${advice}`
+export function unknownOptionMessage(key: string, names: readonly string[]): string {
+  const suggestion = nameForSynonym(key, names) ?? findClosestMatch(key, names)
+  const valid = names.length === 0 ? 'there are no options' : `valid names are ${names.join(', ')}`
+  return `unknown option '${key}', ${suggestion === null ? valid : `use '${suggestion}'`}`
 }
-
-export const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  typeof value === 'object' && value !== null && !Array.isArray(value)

@@ -1,4 +1,4 @@
-// This file runs with `--testTimeout 40000`. Its test 'times out' must fail.
+// This file runs with `--testTimeout 40000`. Its tests 'never fires' and 'times out' must fail.
 const { ClusterError } = require('trimaran')
 const { afterEach, expect, testWith } = require('trimaran/jest')
 
@@ -33,6 +33,10 @@ test('an error of the cluster is an Error', async ({ cluster }) => {
   await expect(cluster.kill(7)).rejects.toBeInstanceOf(Error)
   await expect(cluster.kill(7)).rejects.toBeInstanceOf(ClusterError)
   await expect(cluster.kill(7)).rejects.not.toBeInstanceOf(RangeError)
+})
+
+test('never fires', ({ cluster }) => {
+  cluster.cutOff({ clientId: 'nobody' })
 })
 
 let late

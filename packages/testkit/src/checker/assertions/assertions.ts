@@ -1,15 +1,9 @@
 /** Implements `cluster.assert`. It runs in the test's process, where the effects are. */
 import { ClusterError, sleepFor } from '@trimaran/common'
 import type { ConsumerErrors } from '../../cluster/clients/consumer-errors.ts'
-import {
-  booleanRule,
-  checkOptionsStrictly,
-  durationRule,
-  mustBe,
-  nonEmptyString,
-  optional,
-  reportProblems,
-} from '../../support/arguments.ts'
+import { withChecks } from '../../cluster/api/checks.ts'
+import { list } from '../../cluster/api/schemas.ts'
+import { findProblems, reportProblems } from '../../support/arguments.ts'
 import { realClock } from '../../support/real-clock.ts'
 import { warn } from '../../support/warnings.ts'
 import type { TestCluster, WaitOptions } from '../../cluster/test-cluster.ts'
@@ -21,12 +15,7 @@ import { explainMissingOutput } from './missing-output.ts'
 import { currentWatch } from './output-watch.ts'
 import { readTopic } from './read-topic.ts'
 import { watchForTypo } from './topic-mismatch.ts'
-import type {
-  AssertOptions,
-  ClusterAssertions,
-  OrderOptions,
-  Output,
-} from '../../cluster/fault-api.ts'
+import type { ClusterAssertions, OrderOptions, Output } from '../../cluster/fault-api.ts'
 
 interface Assertion {
   readonly cluster: TestCluster
@@ -47,31 +36,6 @@ const readOptions = ({ waitMs }: TestCluster): WaitOptions => ({
   timeoutMs: Math.max(waitMs, 1000),
 })
 
-function checkArguments(
-  kind: keyof ClusterAssertions,
-  output: Output,
-  expected: unknown,
-  options: OrderOptions,
-): void {
-  const isOutput =
-    typeof output === 'string' || typeof output === 'function' || Array.isArray(output)
-  reportProblems(`assert.${kind}`, [
-    ...mustBe('a topic name, an array or a function', () => isOutput)(output, 'output'),
-    ...mustBe('a non-empty array', value => Array.isArray(value) && value.length > 0)(
-      expected,
-      'expected',
-    ),
-  ])
-  const hasKey = kind === 'orderedByKey' || kind === 'finalValues'
-  const rules = {
-    timeoutMs: optional(durationRule),
-    allowOthers: optional(booleanRule),
-    uncertain: optional(mustBe('an array', Array.isArray)),
-    ...(hasKey && { key: optional(nonEmptyString('a path such as value.id')) }),
-  }
-  checkOptionsStrictly<AssertOptions>(`assert.${kind}`, rules, options, { timeout: 'timeoutMs' })
-}
-
 async function read(cluster: TestCluster, output: Output): Promise<readonly unknown[]> {
   if (typeof output === 'string') {
     // The application may not have created the topic yet.
@@ -79,7 +43,7 @@ async function read(cluster: TestCluster, output: Output): Promise<readonly unkn
     return readTopic(cluster, output, readOptions(cluster))
   }
   const effects = typeof output === 'function' ? await output() : output
-  reportProblems('assert', mustBe('an array', Array.isArray)(effects, "the function's result"))
+  reportProblems('assert', findProblems(list('an array'), effects, "the function's result"))
   return effects
 }
 
@@ -123,7 +87,6 @@ async function check(
   expected: readonly unknown[],
   options: OrderOptions = {},
 ): Promise<void> {
-  checkArguments(kind, output, expected, options)
   const watch = currentWatch(cluster)
   const isFinalValues = kind === 'finalValues'
   const mayChange = kind === 'exactlyOnce' || isFinalValues
@@ -214,12 +177,13 @@ async function describeViolation(
   return assertionError(paragraphs.join('\n\n'))
 }
 
-export const createAssertions = (
-  cluster: TestCluster,
-  errors: ConsumerErrors,
-): ClusterAssertions => ({
-  atLeastOnce: (...args) => check({ cluster, errors, kind: 'atLeastOnce' }, ...args),
-  exactlyOnce: (...args) => check({ cluster, errors, kind: 'exactlyOnce' }, ...args),
-  orderedByKey: (...args) => check({ cluster, errors, kind: 'orderedByKey' }, ...args),
-  finalValues: (...args) => check({ cluster, errors, kind: 'finalValues' }, ...args),
-})
+export const createAssertions = (cluster: TestCluster, errors: ConsumerErrors): ClusterAssertions =>
+  withChecks<ClusterAssertions>(
+    {
+      atLeastOnce: (...args) => check({ cluster, errors, kind: 'atLeastOnce' }, ...args),
+      exactlyOnce: (...args) => check({ cluster, errors, kind: 'exactlyOnce' }, ...args),
+      orderedByKey: (...args) => check({ cluster, errors, kind: 'orderedByKey' }, ...args),
+      finalValues: (...args) => check({ cluster, errors, kind: 'finalValues' }, ...args),
+    },
+    'assert.',
+  )

@@ -69,7 +69,7 @@ const rebalance: Course = async (fault, outageMs) => {
   const { clientId } = setup.scope
   if (!(await awaitHit(fault, outageMs))) return
   await fault.sleep(blockMs)
-  const failure = { api: 'heartbeat', error: 'REBALANCE_IN_PROGRESS' } as const
+  const failure = { api: 'heartbeat', error: 'REBALANCE_IN_PROGRESS', optional: true } as const
   const heartbeats = fault.placement.groups.map(group =>
     cluster.failNext({ ...failure, group, ...(clientId && { clientId }) }),
   )

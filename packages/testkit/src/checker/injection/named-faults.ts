@@ -1,11 +1,6 @@
 import { ClusterError, sleepFor } from '@trimaran/common'
-import {
-  badConfig,
-  booleanRule,
-  checkOptionsStrictly,
-  durationRule,
-  optional,
-} from '../../support/arguments.ts'
+import { withChecks } from '../../cluster/api/checks.ts'
+import { badConfig } from '../../support/arguments.ts'
 import type { Internals } from '../../cluster/internals.ts'
 import { realClock } from '../../support/real-clock.ts'
 import type { EncodedRecord } from '../../cluster/records/record.ts'
@@ -19,13 +14,13 @@ import { commitTimeoutMs, defaultEvidenceTimeoutMs } from '../plan/timing.ts'
 import { isRebalancing, stalledMs } from './stopped-groups.ts'
 import { formatTimeline } from './timeline.ts'
 import type {
+  ArmOptions,
   FaultName,
   Faults,
   FaultScope,
   FaultStatus,
   NamedFault,
 } from '../../cluster/fault-api.ts'
-import { scopeRules } from '../sweep/scope.ts'
 
 const pollIntervalMs = 10
 /** Output can follow the commit of its input, such as a send that was not awaited. */
@@ -36,6 +31,12 @@ export class NamedFaults implements Faults {
   readonly #cluster: TestCluster
   readonly #parts: Internals
   #host: ScenarioHost | null = null
+  /** Stops the end of the test from reporting that the injected fault never fired. */
+  #withdraw = (): void => {}
+
+  static {
+    withChecks(NamedFaults.prototype, 'faults.')
+  }
 
   constructor(cluster: TestCluster, parts: Internals) {
     this.#cluster = cluster
@@ -66,10 +67,9 @@ export class NamedFaults implements Faults {
     return listFaults()
   }
 
-  inject(name: FaultName, scope: FaultScope = {}): void {
+  inject(name: FaultName, options: FaultScope & ArmOptions = {}): void {
     const method = 'faults.inject'
     const { triggers, nodesMin = 1 } = requireFault(method, name)
-    checkOptionsStrictly<FaultScope>(method, scopeRules, scope, { groupId: 'group' })
     if (triggers === undefined)
       throw badConfig(method, [`${name} is available only in test.underFaults and trimaran test`])
     if (this.#cluster.nodeIds.length < nodesMin)
@@ -78,7 +78,11 @@ export class NamedFaults implements Faults {
       throw badConfig(method, [
         `${this.#fault.definition.name} is already injected; call reset first`,
       ])
-    this.#currentHost().inject({ fault: name, scope: structuredClone(scope) })
+    const { optional: _, ...scope } = structuredClone(options)
+    const host = this.#currentHost()
+    host.inject({ fault: name, scope })
+    const hasFired = (): boolean => host.fault?.state !== 'armed'
+    this.#withdraw = this.#parts.requestFaults.armed.add(method, [name], options, hasFired)
   }
 
   async call(name: keyof ScenarioCalls, ...args: unknown[]): Promise<unknown> {
@@ -125,11 +129,6 @@ export class NamedFaults implements Faults {
   }
 
   async settle(options: WaitOptions = {}): Promise<boolean> {
-    checkOptionsStrictly<WaitOptions>(
-      'faults.settle',
-      { timeoutMs: optional(durationRule) },
-      options,
-    )
     const deadlineMs = realClock.monotonicMs() + (options.timeoutMs ?? this.#cluster.waitMs)
     const { admin, groups, requestFaults } = this.#parts
     const fault = this.#fault
@@ -169,10 +168,9 @@ export class NamedFaults implements Faults {
   }
 
   async verify(options: Parameters<Faults['verify']>[0] = {}): Promise<void> {
-    const allowStopped = optional(booleanRule)
-    checkOptionsStrictly<typeof options>('faults.verify', { allowStopped }, options)
     const fault = this.#fault
     if (fault === null) throw badConfig('faults.verify', ['no fault was injected'])
+    this.#withdraw()
     if (fault.state === 'armed') throw assertionError(neverFiredMessage(fault.definition))
     if (fault.wasArmedWhenSettled) throw assertionError(firedLateMessage(fault.definition.name))
     if (fault.isInProgress) await this.settle()
@@ -185,6 +183,11 @@ export class NamedFaults implements Faults {
       throw assertionError(
         `The application stopped consuming: group ${stopped.join(', ')} has uncommitted input and no running members.${advice}`,
       )
+  }
+
+  async verifyFired(): Promise<void> {
+    const reports = this.#parts.requestFaults.takeUnfired()
+    if (reports.length > 0) throw assertionError(reports.join('\n\n'))
   }
 
   /**

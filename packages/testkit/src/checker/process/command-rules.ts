@@ -1,16 +1,14 @@
 /** Validates the options of `run({ command })`. */
 import { types } from 'node:util'
 import {
-  checkOptionsStrictly,
   durationRule,
-  eachEntry,
   isObject,
   mustBe,
   nonEmptyString,
   optional,
-  required,
+  recordOf,
+  validateOptions,
 } from '../../support/arguments.ts'
-import { formatValue } from '../../support/warnings.ts'
 import type { CommandApplication } from './types.ts'
 
 const isText = (value: unknown): boolean => typeof value === 'string' && value.trim() !== ''
@@ -28,21 +26,21 @@ function isReadiness(value: unknown): boolean {
   return isText(output) || types.isRegExp(output)
 }
 
-const variables = eachEntry((name, value) =>
-  ['string', 'number', 'boolean', 'undefined'].includes(typeof value)
-    ? null
-    : `env.${name} must be a string, number or boolean, got ${formatValue(value)}`,
+const variables = recordOf(
+  mustBe('a string, number or boolean', value =>
+    ['string', 'number', 'boolean', 'undefined'].includes(typeof value),
+  ),
 )
 
 export function checkCommandApplication(application: CommandApplication): void {
   const readiness = "{ output: 'text' }, { port: 8080 }, { url: 'http://…' } or a function"
   const rules = {
-    command: required(mustBe("a command line, or strings such as ['node', 'app.js']", isCommand)),
+    command: mustBe("a command line, or strings such as ['node', 'app.js']", isCommand),
     env: optional(variables),
     cwd: optional(nonEmptyString('the path of a directory')),
     ready: optional(mustBe(readiness, isReadiness)),
     startTimeoutMs: optional(durationRule),
     stopTimeoutMs: optional(durationRule),
   }
-  checkOptionsStrictly('run', rules, application, { args: 'command', environment: 'env' })
+  validateOptions<CommandApplication>('run', rules, application)
 }

@@ -1,7 +1,7 @@
 /** Reads the broker configs and the security settings of a spec. */
 import { checkKeys, kindOfKey, nearestKey } from '@trimaran/config/known-keys'
 import { nodeConfig } from '../../cluster/node-config.ts'
-import { checkStartOptions } from '../../cluster/option-rules.ts'
+import { checkStartOptions } from '../../cluster/start-options.ts'
 import type { SecurityOptions } from '../../cluster/options.ts'
 import { ClusterSecurity } from '../../security.lazy.ts'
 import { warn } from '../../support/warnings.ts'

@@ -2,7 +2,7 @@
 import { parse } from 'node:path'
 import { topicConfigs } from '@trimaran/metadata'
 import { parseTarget } from '../dependencies/tcp-proxy.ts'
-import { checkNewTopic } from '../../cluster/option-rules.ts'
+import { checkTopicConfigs } from '../../cluster/topics.ts'
 import type { NewTopicOptions } from '../../cluster/options.ts'
 import { readSchemas } from '../../schemas.lazy.ts'
 import { partitionsByDefault } from './partitioning.ts'
@@ -56,7 +56,7 @@ function readTopic(node: SpecNode, file: string): DeclaredTopic {
     ...((schema ?? keySchema) && { schemas: readSchemas({ key: keySchema, value: schema }, file) }),
     replicationFactor: replicationFactor?.integer(1, nodeCount) ?? nodeCount,
     configs: readMapping(configs?.entries() ?? [], config => {
-      config.validate(() => checkNewTopic({ name, configs: { [config.name]: config.text() } }))
+      config.validate(() => checkTopicConfigs({ [config.name]: config.text() }))
       return config.text()
     }),
   }

@@ -1,15 +1,15 @@
+import { scopeRules } from '../../cluster/api/schemas.ts'
 import type { FaultName, FaultScope } from '../../cluster/fault-api.ts'
 import {
   booleanRule,
-  checkOptionsStrictly,
   integer,
   mustBe,
   oneOf,
   optional,
   reportProblems,
+  validateOptions,
 } from '../../support/arguments.ts'
 import { requireFault } from '../faults/catalog.ts'
-import { scopeRules } from './scope.ts'
 import { faultOfScenario, findEmptySelection, isShard } from './selection.ts'
 
 /** The options of `test.underFaults`. */
@@ -80,8 +80,7 @@ export function checkOptions(options: UnderFaultsOptions): void {
     shard: optional(mustBe("N/M with N from 1 to M, such as '2/3'", isShard)),
     ...scopeRules,
   }
-  const hints = { only: 'faults', skip: 'except', timeout: 'timeoutMs', groupId: 'group' } as const
-  checkOptionsStrictly<UnderFaultsOptions>(method, rules, options, hints)
+  validateOptions<UnderFaultsOptions>(method, rules, options)
   const { faults = [], except = [], include = [], scenarios = [], exceptScenarios = [] } = options
   for (const name of [
     ...faults,

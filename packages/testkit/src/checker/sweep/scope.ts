@@ -1,18 +1,5 @@
-import { mustBe, nonEmptyString, optional, type Rules } from '../../support/arguments.ts'
 import type { TestCluster } from '../../cluster/test-cluster.ts'
 import type { FaultScope } from '../../cluster/fault-api.ts'
-
-export const scopeRules: Rules<FaultScope> = {
-  topics: optional(
-    mustBe(
-      'a non-empty array of topic names',
-      value =>
-        Array.isArray(value) && value.length > 0 && value.every(each => typeof each === 'string'),
-    ),
-  ),
-  group: optional(nonEmptyString('a group ID')),
-  clientId: optional(nonEmptyString('a client ID')),
-}
 
 /** Reports names that a finished test never used. A typo would otherwise only skip the faults. */
 export function unmatchedScope(cluster: TestCluster, scope: FaultScope): string[] {

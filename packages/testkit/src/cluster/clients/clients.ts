@@ -6,7 +6,7 @@ import {
   forPlatformatic,
 } from '@trimaran/local-cluster/secure/credentials'
 import { realClock } from '../../support/real-clock.ts'
-import { warnAboutExtraArguments } from '../../support/warnings.ts'
+import { withChecks } from '../api/checks.ts'
 import { confluentConsumerDefaults } from './confluent.ts'
 import { ConsumerErrors } from './consumer-errors.ts'
 import { instanceContext } from './instance-context.ts'
@@ -123,7 +123,7 @@ export class Clients {
   constructor(cluster: ClusterEndpoint) {
     this.#cluster = cluster
     preventKafkajsFetchLoop()
-    warnAboutExtraArguments<Clients>(this, { connect: 2 })
+    withChecks(this)
   }
 
   readonly connect: Connect = <Client>(

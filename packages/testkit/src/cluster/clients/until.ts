@@ -2,18 +2,10 @@ import { performance } from 'node:perf_hooks'
 import { ClusterError, type ClusterEvent, type EventKind, type NodeId } from '@trimaran/common'
 import { realTimers } from '@trimaran/runtime/real-timers'
 import type { Cluster, TransactionReport } from '../../index.ts'
-import {
-  checkIsOptionsObject,
-  checkOptions,
-  durationRule,
-  integer,
-  optional,
-  reportProblems,
-} from '../../support/arguments.ts'
+import { withChecks } from '../api/checks.ts'
 import { type EventFilter, parseEventFilter } from '../event-log.ts'
-import { checkPartition } from '../option-rules.ts'
 import { stoppedError } from '../waits.ts'
-import { formatValue, listNames, warnAboutExtraArguments } from '../../support/warnings.ts'
+import { formatValue, listNames } from '../../support/warnings.ts'
 import { addErrorParagraph } from '../../support/error-paragraph.ts'
 import type { ConsumerErrors } from './consumer-errors.ts'
 import { type StoredRecord, toStored } from '../records/record.ts'
@@ -67,8 +59,7 @@ export class ClusterWaits implements Until {
   #stopCount = 0
 
   static {
-    const counts = { stored: 3, consumed: 3, members: 3, leader: 3 }
-    warnAboutExtraArguments(ClusterWaits.prototype, counts, 'until.')
+    withChecks(ClusterWaits.prototype, 'until.')
   }
 
   constructor(sources: Sources) {
@@ -81,8 +72,7 @@ export class ClusterWaits implements Until {
     options?: WaitOptions,
   ): Promise<StoredRecord<Value>[]> {
     const { cluster, topics } = this.#sources
-    const timeoutMs = this.#resolveTimeoutMs('until.stored', options)
-    checkCount('stored', count)
+    const timeoutMs = this.#timeoutMs(options)
     const deadlineMs = performance.now() + timeoutMs
     const expected = `${pluralize(count, 'record')} in topic ${topic}`
     await this.#until(timeoutMs, {
@@ -100,7 +90,7 @@ export class ClusterWaits implements Until {
 
   async consumed(group: string, topic?: string, options?: WaitOptions): Promise<void> {
     const { cluster } = this.#sources
-    await this.#until(this.#resolveTimeoutMs('until.consumed', options), {
+    await this.#until(this.#timeoutMs(options), {
       poll: () => (this.#sources.unconsumed(group, topic) === 0 ? true : null),
       expected: `group ${group} to commit all of ${topic === undefined ? 'its topics' : `topic ${topic}`}`,
       actual: () => {
@@ -117,8 +107,7 @@ export class ClusterWaits implements Until {
 
   async members(group: string, count: number, options?: WaitOptions): Promise<void> {
     const { cluster } = this.#sources
-    checkCount('members', count)
-    await this.#until(this.#resolveTimeoutMs('until.members', options), {
+    await this.#until(this.#timeoutMs(options), {
       poll: () => (cluster.membersOf(group) === count ? true : null),
       expected: `group ${group} to have ${pluralize(count, 'member')}`,
       actual: () =>
@@ -130,8 +119,7 @@ export class ClusterWaits implements Until {
 
   async leader(topic: string, partition: number, options?: WaitOptions): Promise<NodeId> {
     const { cluster } = this.#sources
-    checkPartition('until.leader', topic, partition)
-    return this.#until(this.#resolveTimeoutMs('until.leader', options), {
+    return this.#until(this.#timeoutMs(options), {
       poll: () => cluster.leaderOf(topic, partition),
       expected: `a leader of partition ${partition} of topic ${topic}`,
       actual: () =>
@@ -145,7 +133,7 @@ export class ClusterWaits implements Until {
     const { events } = this.#sources
     const filter = parseEventFilter('events.until', given)
     const { after, ...fields } = filter
-    return this.#until(this.#resolveTimeoutMs('events.until', options), {
+    return this.#until(this.#timeoutMs(options), {
       poll: () => events(filter)[0] ?? null,
       expected: `an event with ${formatValue(fields)}${after === undefined ? '' : ` after ${after.id}`}`,
       actual: () =>
@@ -180,7 +168,7 @@ export class ClusterWaits implements Until {
   /**
    * Awaits a request of the internal client with an overall deadline, because its retries can
    * exceed any single timeout. The deadline is extended while `progress` increases. Errors include
-   * the cluster's state. The method cannot be renamed, because it is part of the released API.
+   * the cluster's state.
    */
   async answer<T>(
     request: Promise<T>,
@@ -210,7 +198,7 @@ export class ClusterWaits implements Until {
     }
   }
 
-  /** Cancels all pending waits when the cluster stops. The name is part of the released API. */
+  /** Cancels all pending waits when the cluster stops. */
   stopped(): void {
     this.#stopCount++
   }
@@ -227,10 +215,8 @@ export class ClusterWaits implements Until {
     }
   }
 
-  #resolveTimeoutMs(name: string, options: WaitOptions = {}): number {
-    if (!checkIsOptionsObject(name, 'timeoutMs', options)) return this.#sources.waitMs()
-    checkOptions(name, { timeoutMs: optional(durationRule) }, options, { timeout: 'timeoutMs' })
-    return options.timeoutMs ?? this.#sources.waitMs()
+  #timeoutMs(options?: WaitOptions): number {
+    return options?.timeoutMs ?? this.#sources.waitMs()
   }
 
   #error(timeoutMs: number, expected: string, actual: string): ClusterError {
@@ -239,9 +225,6 @@ export class ClusterWaits implements Until {
     return this.#sources.errors.attachTo(new ClusterError('RPC_TIMEOUT', message))
   }
 }
-
-const checkCount = (method: keyof Until, count: number): void =>
-  reportProblems(`until.${method}`, integer('a non-negative integer')(count, 'count'))
 
 const pluralize = (count: number, noun: string): string =>
   `${count === 0 ? 'no' : count} ${noun}${count === 1 ? '' : 's'}`

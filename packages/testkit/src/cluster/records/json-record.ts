@@ -64,14 +64,13 @@ export function recordFromJson(json: unknown, where: string): NewRecord {
   checkRecordFields(where, json, jsonFields)
   const withKey = decodeBase64Field(where, json as Struct, 'key')
   const record = { ...decodeBase64Field(where, withKey, 'value') }
-  for (const name of ['partition', 'offset', 'timestamp'])
-    if (record[name] instanceof ExactNumber)
-      record[name] =
-        toDouble(record[name].text) ??
-        rejectRecord(
-          where,
-          `${name} ${record[name].text} would be rounded; use an integer of at most ${Number.MAX_SAFE_INTEGER}`,
-        )
+  for (const name of ['partition', 'offset', 'timestamp']) {
+    const given = record[name]
+    if (typeof given !== 'number' && !(given instanceof ExactNumber)) continue
+    record[name] = toDouble(String(given))
+    if (!Number.isSafeInteger(record[name]))
+      rejectRecord(where, `${name} must be an integer up to ±(2^53 − 1), got ${given}`)
+  }
   const { headers, headerList, ...rest } = record
   if (!Array.isArray(headerList)) return record
   const seed = {

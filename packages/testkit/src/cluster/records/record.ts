@@ -207,7 +207,7 @@ export function parseContent(bytes: Buffer | null, parse = parseWithoutRounding)
   }
 }
 
-const isDeeperThan = (value: unknown, depth: number): boolean =>
+export const isDeeperThan = (value: unknown, depth: number): boolean =>
   typeof value === 'object' &&
   value !== null &&
   (depth === 0 || Object.values(value).some(member => isDeeperThan(member, depth - 1)))

@@ -1,30 +1,17 @@
 /** Parses the options of `cluster.failNext`. */
-import { findClosestMatch } from '@trimaran/config/known-keys'
 import { type ApiName, errorCodes, errorInfo, type ErrorName } from '@trimaran/protocol'
-import type { RequestSelector } from '../fault-api.ts'
-import {
-  checkOptions,
-  checkOptionsStrictly,
-  durationRule,
-  integer,
-  isObject,
-  mustBe,
-  optional,
-  reportProblems,
-  required,
-  type Rules,
-} from '../../support/arguments.ts'
-import { warn } from '../../support/warnings.ts'
+import type { ArmOptions, RequestSelector } from '../fault-api.ts'
+import { badConfig } from '../../support/arguments.ts'
 import { errorsOf } from './api-errors.ts'
 import type { Injection } from './injected-response.ts'
-import { resolveSelector, selectorAliases, selectorRules } from './selector.ts'
+import { resolveSelector } from './selector.ts'
 
 /**
  * The effect of `failNext`: respond with an `error`, drop the response `after` the request is
  * executed, delay it by `delayMs`, or a combination. With `topic` or `partition`, an error affects
  * only that part of the request, and the rest is executed.
  */
-export interface FailNextOptions extends RequestSelector {
+export interface FailNextOptions extends RequestSelector, ArmOptions {
   /** The API name, such as `produce`, or its numeric key. */
   readonly api: ApiName | number
   /**
@@ -55,80 +42,25 @@ export interface FailNextRule extends Injection {
   readonly forMs: number | undefined
 }
 
-export const holdRules = {
-  ...selectorRules,
-  api: required(selectorRules.api),
-  skip: optional(integer('a non-negative integer')),
-  after: optional(mustBe("'stored'", value => value === 'stored')),
-}
-
-const noEffectMessage = "no effect specified; set error, after: 'stored', or delayMs"
-const aliases = {
-  ...selectorAliases,
-  errorCode: 'error',
-  count: 'times',
-  delay: 'delayMs',
-  duration: 'forMs',
-  durationMs: 'forMs',
-} as const
-/** Earlier releases lack these, so a call that has one need not be as lenient as they were. */
-const strictOptions = ['partition', 'group', 'clientId', 'transactionalId', 'skip', 'forMs']
-
-const rulesFor = (options: FailNextOptions): Rules<FailNextOptions> => ({
-  ...holdRules,
-  error: error =>
-    error === undefined && options.after === undefined && !options.delayMs ? [noEffectMessage] : [],
-  delayMs: optional(durationRule),
-  times: (times, name) =>
-    times === Infinity ? [] : optional(integer('a positive integer', 1))(times, name),
-  forMs: optional(durationRule),
-})
-
-/**
- * Earlier releases accepted unknown options, so they cannot be rejected. Ignoring a mistyped
- * selector would widen the fault, so it is applied under its correct name.
- */
-function correctSelectors(options: FailNextOptions): FailNextOptions {
-  const names = Object.keys(rulesFor(options))
-  const known: Readonly<Record<string, string>> = aliases
-  const entries = Object.entries(options).map(([key, value]) => {
-    const closest = findClosestMatch(key, [...names, ...Object.keys(known)]) ?? ''
-    const name = known[closest] ?? closest
-    if (name in options || !Object.hasOwn(selectorRules, name)) return [key, value]
-    warn(`failNext: unknown option '${key}' is treated as '${name}'; use '${name}'`)
-    return [name, Array.isArray(value) && value.length === 1 ? value[0] : value]
-  })
-  return Object.fromEntries(entries) as FailNextOptions
-}
-
-function resolveError(api: ApiName, error: ErrorName | number, isStrict: boolean): number {
+function resolveError(api: ApiName, error: ErrorName | number): number {
   const [name, code = errorCodes.NONE] =
     Object.entries(errorCodes).find(entry => entry.includes(error as never)) ?? []
   const possible = errorsOf(api)
   if (possible.includes(name as ErrorName)) return code
-  const isError = code !== errorCodes.NONE
-  const reason = isError ? `is not an error of ${api}` : 'is not a Kafka error'
-  const problem = `error: ${error} ${reason}; ${api} can return ${possible.join(', ')}`
-  reportProblems('failNext', [isError && !isStrict ? { warning: problem } : problem])
-  return code
+  const reason = code === errorCodes.NONE ? 'is not a Kafka error' : `is not an error of ${api}`
+  throw badConfig('failNext', [
+    `error: ${error} ${reason}; ${api} can return ${possible.join(', ')}`,
+  ])
 }
 
-/**
- * Validates the options and applies their defaults. Throws BAD_CONFIG if they are invalid. Unless
- * `isStrict`, mistakes that earlier releases accepted cause only a warning.
- */
-export function parseFailNextRule(
-  given: FailNextOptions,
-  isStrict = !isObject(given) || strictOptions.some(name => name in given),
-): FailNextRule {
-  const options = isStrict ? given : correctSelectors(given)
-  const check = isStrict ? checkOptionsStrictly : checkOptions
-  check<FailNextOptions>('failNext', rulesFor(options), options, aliases)
+/** Applies the defaults. Throws BAD_CONFIG if the options have no effect or do not fit the API. */
+export function parseFailNextRule(options: FailNextOptions): FailNextRule {
   const { error, after, delayMs = 0, skip = 0, forMs } = options
   const { times = forMs === undefined ? 1 : Infinity } = options
+  if (error === undefined && after === undefined && delayMs === 0)
+    throw badConfig('failNext', ["no effect specified; set error, after: 'stored', or delayMs"])
   const selector = resolveSelector('failNext', options)
-  const errorCode =
-    error === undefined ? null : resolveError(selector.api as ApiName, error, isStrict)
+  const errorCode = error === undefined ? null : resolveError(selector.api as ApiName, error)
   return { selector, errorCode, executesRequest: after === 'stored', delayMs, times, skip, forMs }
 }
 

@@ -3,39 +3,24 @@ import { apis, errorCodes, errorInfo } from '@trimaran/protocol'
 import { CloseConnection } from '@trimaran/protocol/connection'
 import type { PendingResponse } from '@trimaran/server/node-host'
 import type {
+  ArmOptions,
   CutOffOptions,
   Hold,
   HoldOptions,
   LoggedRequest,
   RequestSelector,
 } from '../fault-api.ts'
-import {
-  badConfig,
-  checkOptionsStrictly,
-  durationRule,
-  optional,
-  required,
-} from '../../support/arguments.ts'
+import { badConfig } from '../../support/arguments.ts'
 import type { FailingReport } from '../explain.ts'
 import type { Failure, IncomingRequest } from '../request-faults.ts'
+import type { ArmedFaults } from './armed-faults.ts'
 import { Exchange, inConnectionOrder, type Response } from './exchange.ts'
 import { failNextApiOf } from './fail-next-apis.ts'
-import {
-  describeEffect,
-  type FailNextOptions,
-  holdRules,
-  parseFailNextRule,
-} from './fail-next-rule.ts'
+import { describeEffect, type FailNextOptions, parseFailNextRule } from './fail-next-rule.ts'
 import { FailedCommits } from './failed-commits.ts'
 import { injectedResponse } from './injected-response.ts'
 import { RequestRule, type RuleDefinition } from './request-rule.ts'
-import {
-  matches,
-  matchesHeader,
-  resolveSelector,
-  selectorAliases,
-  selectorRules,
-} from './selector.ts'
+import { matches, matchesHeader, resolveSelector } from './selector.ts'
 
 /** About 5 MB, and a few minutes of an idle consumer's fetches. */
 const logEntriesMax = 10_000
@@ -56,13 +41,16 @@ export class Interceptor {
   middleware: Middleware | null = null
   readonly #clock: Clock
   readonly #requireNode: (nodeId: NodeId) => void
-  readonly #holds = new Set<Hold>()
+  readonly #armed: ArmedFaults
+  /** Each function drops a hold. */
+  readonly #holds = new Set<() => void>()
   #rules: RequestRule[] = []
   #log: LoggedRequest[] | null = null
 
-  constructor(clock: Clock, requireNode: (nodeId: NodeId) => void) {
+  constructor(clock: Clock, requireNode: (nodeId: NodeId) => void, armed: ArmedFaults) {
     this.#clock = clock
     this.#requireNode = requireNode
+    this.#armed = armed
   }
 
   get reports(): FailingReport[] {
@@ -81,7 +69,7 @@ export class Interceptor {
     const error = errorCode === null ? null : errorInfo(errorCode)
     const hasTopics =
       selector.api !== undefined && failNextApiOf(apis[selector.api])?.topics !== null
-    return this.#add({
+    return this.#add(options, {
       ...rule,
       method: 'failNext',
       effect: describeEffect(rule),
@@ -95,13 +83,12 @@ export class Interceptor {
   }
 
   holdNext(options: HoldOptions): Hold {
-    checkOptionsStrictly<HoldOptions>('holdNext', holdRules, options, selectorAliases)
     const arrived = Promise.withResolvers<LoggedRequest>()
     const ended = Promise.withResolvers<void>()
     // Neither promise is awaited if no request arrives.
     for (const { promise } of [arrived, ended]) promise.catch(() => {})
     const isStored = options.after === 'stored'
-    const rule = this.#add({
+    const failure = this.#add(options, {
       method: 'holdNext',
       selector: resolveSelector('holdNext', options),
       effect: isStored ? 'stored, response held' : 'held',
@@ -116,26 +103,26 @@ export class Interceptor {
         )
       },
     })
-    const end = (settle: () => void) => (): void => {
-      this.#holds.delete(hold)
-      rule.cancel()
+    const end = (settle: () => void): void => {
+      this.#holds.delete(drop)
       arrived.reject(new ClusterError('STOPPING', 'holdNext: ended before a request arrived'))
       settle()
     }
-    const hold: Hold = {
-      arrived: arrived.promise,
-      release: end(ended.resolve),
-      drop: end(() => ended.reject(new CloseConnection('held request dropped'))),
+    const drop = (): void => end(() => ended.reject(new CloseConnection('held request dropped')))
+    this.#holds.add(drop)
+    const cancelling = (action: () => void) => (): void => {
+      failure.cancel()
+      action()
     }
-    this.#holds.add(hold)
-    return hold
+    return {
+      arrived: arrived.promise,
+      release: cancelling(() => end(ended.resolve)),
+      drop: cancelling(drop),
+    }
   }
 
   cutOff(options: CutOffOptions): Failure {
-    const { clientId, nodeId } = selectorRules
-    const rules = { clientId: required(clientId), nodeId, forMs: optional(durationRule) }
-    checkOptionsStrictly<CutOffOptions>('cutOff', rules, options, { client: 'clientId' })
-    return this.#add({
+    return this.#add(options, {
       method: 'cutOff',
       selector: { ...options },
       effect: 'connection closed',
@@ -151,7 +138,7 @@ export class Interceptor {
 
   cancelAll(): void {
     for (const rule of this.#rules) rule.cancel()
-    for (const hold of this.#holds) hold.drop()
+    for (const drop of this.#holds) drop()
   }
 
   record(): void {
@@ -159,7 +146,6 @@ export class Interceptor {
   }
 
   logged(given: RequestSelector = {}): LoggedRequest[] {
-    checkOptionsStrictly('requests.all', selectorRules, given, selectorAliases)
     const selector = resolveSelector('requests.all', given)
     if (this.#log === null)
       throw badConfig('requests.all', ['the request log is off; call requests.record() first'])
@@ -193,6 +179,7 @@ export class Interceptor {
     const next = (): Promise<Response> => this.#applyRules(exchange)
     if (entry.clientId === registryClientId) return next()
     if ((this.#log?.push(entry) ?? 0) > logEntriesMax) this.#log?.shift()
+    this.#armed.onRequest(entry)
     this.failedCommits.onRequest(exchange)
     try {
       const response = await (this.middleware?.(exchange, next) ?? next())
@@ -236,13 +223,13 @@ export class Interceptor {
     return rule === undefined ? exchange.forward() : rule.apply(exchange)
   }
 
-  #add(definition: RuleDefinition): Failure {
+  #add(options: ArmOptions, definition: RuleDefinition): Failure {
     if (definition.selector.nodeId !== undefined) this.#requireNode(definition.selector.nodeId)
     const rule = new RequestRule(definition, this.#clock)
     // No request of a client that is cut off may reach another rule, which could execute it.
     if (definition.method === 'cutOff') this.#rules.unshift(rule)
     else this.#rules.push(rule)
-    return rule.handle
+    return rule.createHandle(this.#armed.add(definition.method, [], options, () => rule.hasFired))
   }
 
   #activeRules(): RequestRule[] {

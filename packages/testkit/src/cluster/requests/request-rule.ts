@@ -37,11 +37,16 @@ export class RequestRule {
     this.#happened.promise.catch(() => {})
   }
 
+  get hasFired(): boolean {
+    return this.#hits > 0
+  }
+
   get isActive(): boolean {
     return this.#left > 0
   }
 
-  get handle(): Failure {
+  /** `onCancel` runs if the test cancels the rule, and not if the cluster does. */
+  createHandle(onCancel: () => void): Failure {
     const counts = () => ({ left: this.#left, hits: this.#hits })
     return {
       get left() {
@@ -51,7 +56,10 @@ export class RequestRule {
         return counts().hits
       },
       happened: this.#happened.promise,
-      cancel: () => this.cancel(),
+      cancel: () => {
+        onCancel()
+        this.cancel()
+      },
     }
   }
 

@@ -3,8 +3,7 @@ import { must, type TopicId, zeroUuid } from '@trimaran/common'
 import type { Image } from '@trimaran/metadata'
 import { type Api, type ApiName, apis } from '@trimaran/protocol'
 import type { LoggedRequest, RequestSelector } from '../fault-api.ts'
-import { badConfig, integer, mustBe, nonEmptyString, optional } from '../../support/arguments.ts'
-import type { Rules } from '../../support/arguments.ts'
+import { badConfig } from '../../support/arguments.ts'
 import { failNextApiOf } from './fail-next-apis.ts'
 
 export type Body = Record<string, unknown>
@@ -13,31 +12,6 @@ export type Body = Record<string, unknown>
 export interface Selector extends RequestSelector {
   readonly api?: ApiName
 }
-
-export const selectorRules: Rules<RequestSelector> = {
-  api: optional(
-    mustBe('an API name or key', value => typeof value === 'string' || typeof value === 'number'),
-  ),
-  nodeId: optional(integer('a node ID')),
-  topic: optional(nonEmptyString('a topic name')),
-  partition: optional(integer('a partition number')),
-  group: optional(nonEmptyString('a group ID')),
-  clientId: optional(nonEmptyString('a client ID')),
-  transactionalId: optional(nonEmptyString('a transactional ID')),
-}
-
-export const selectorAliases = {
-  node: 'nodeId',
-  broker: 'nodeId',
-  brokerId: 'nodeId',
-  topicName: 'topic',
-  partitionId: 'partition',
-  groupId: 'group',
-  consumerGroup: 'group',
-  client: 'clientId',
-  transaction: 'transactionalId',
-  txnId: 'transactionalId',
-} as const
 
 const namesByKey = new Map<number, ApiName>(
   Object.entries(apis).map(([name, { key }]) => [key, name as ApiName]),

@@ -12,8 +12,8 @@ export interface HostRequest {
   readonly cluster: number
   /**
    * A method of `TestCluster`, such as `kill` or `clock.advance`, or an operation on the lease:
-   * `acquire` leases a cluster, `begin` sets the deadline for waits, `pendingCalls` lists the
-   * pending calls, and `release` returns the cluster.
+   * `acquire` leases a cluster, `pendingCalls` and `unfiredFaults` describe what the test has left
+   * unfinished, and `release` returns the cluster.
    */
   readonly method: string
   readonly args: readonly unknown[]

@@ -23,7 +23,7 @@ import {
   deserializeMessage,
 } from './host-protocol.ts'
 import type { ClusterPool } from '../pool.ts'
-import { RemoteMethods } from './remote-methods.ts'
+import { Dispatcher } from '../dispatcher.ts'
 
 const secretBytes = 32
 
@@ -56,7 +56,7 @@ export async function openHost(pool: ClusterPool): Promise<ClusterHostServer> {
 interface LeasedCluster {
   readonly cluster: LocalCluster
   readonly guard: ClusterGuard
-  readonly methods: RemoteMethods
+  readonly methods: Dispatcher
   isUnused: boolean
 }
 
@@ -128,8 +128,8 @@ class WorkerConnection {
     const leased = this.#clusters.get(id)
     if (leased === undefined) throw testEndedError(method)
     if (method === 'pendingCalls') return leased.guard.pendingCallReports
+    if (method === 'unfiredFaults') return leased.guard.takeUnfiredFaults()
     leased.isUnused = false
-    if (method === 'begin') return leased.cluster.endWaitsIn(args[0] as number)
     return leased.methods.execute(method, args)
   }
 
@@ -140,7 +140,7 @@ class WorkerConnection {
     this.#clusters.set(id, {
       cluster,
       guard,
-      methods: new RemoteMethods(guard.cluster),
+      methods: new Dispatcher(guard.cluster),
       isUnused: true,
     })
     if (this.#isClosed) this.#release(id, false)

@@ -1,10 +1,7 @@
-import type { ClusterReport, FailNextOptions, Failure, StartClusterOptions } from '../../index.ts'
-import {
-  type Credentials,
-  buildCredentials,
-  type Login,
-} from '@trimaran/local-cluster/secure/credentials'
-import { warnAboutExtraArguments } from '../../support/warnings.ts'
+import type { Failure, StartClusterOptions } from '../../index.ts'
+import { buildCredentials, type Login } from '@trimaran/local-cluster/secure/credentials'
+import { clusterMethods, type Method } from '../../cluster/api/methods.ts'
+import { failureId, holdId, storedRecords } from '../../cluster/api/schemas.ts'
 import { Clients, type Connect } from '../../cluster/clients/clients.ts'
 import type { Caller, HostConnection } from './host-connection.ts'
 import { testEndedError } from './host-protocol.ts'
@@ -12,39 +9,17 @@ import {
   encodeRecord,
   type RawRecord,
   type NewRecord,
-  type StoredRecord,
   toStored,
 } from '../../cluster/records/record.ts'
-import type {
-  RecordsOptions,
-  TestCluster,
-  TopicOptions,
-  Until,
-} from '../../cluster/test-cluster.ts'
-import { asyncMethods, syncMethods } from '../cluster-methods.ts'
+import type { TestCluster } from '../../cluster/test-cluster.ts'
 import { createAssertions } from '../../assertions.lazy.ts'
-import type {
-  ClusterAssertions,
-  CutOffOptions,
-  Hold,
-  HoldOptions,
-} from '../../cluster/fault-api.ts'
-import type { Progress, ScenarioChannel } from '../../checker/scenario.ts'
+import type { ClusterAssertions, Hold } from '../../cluster/fault-api.ts'
 import { instanceBrokers } from '../../cluster/clients/instance-context.ts'
+import { isObject } from '../../support/arguments.ts'
 import { UnawaitedAssertions } from '../unawaited-assertions.ts'
 
-type PlainMethod = (typeof syncMethods | typeof asyncMethods)[number]
-type NameAfter<Prefix extends string, Method> = Method extends `${Prefix}${infer Name}`
-  ? Name
-  : never
-/** The plain methods of a member such as `clock`. */
-type MethodsOf<Owner extends keyof TestCluster & string> = Pick<
-  TestCluster[Owner],
-  NameAfter<`${Owner}.`, PlainMethod> & keyof TestCluster[Owner]
->
-
 // oxlint-disable-next-line typescript/no-unsafe-declaration-merging -- the constructor adds them
-export interface RemoteCluster extends Pick<TestCluster, PlainMethod & keyof TestCluster> {}
+export interface RemoteCluster extends TestCluster {}
 
 interface LeaseInfo {
   readonly id: number
@@ -56,7 +31,7 @@ interface LeaseInfo {
  * clients run in this process and connect to the brokers directly.
  */
 // oxlint-disable-next-line typescript/no-unsafe-declaration-merging -- see the interface above
-export class RemoteCluster implements TestCluster {
+export class RemoteCluster {
   readonly clusterId: string
   readonly unawaited = new UnawaitedAssertions()
   readonly #connection: HostConnection
@@ -68,12 +43,7 @@ export class RemoteCluster implements TestCluster {
     this.#connection = connection
     this.#id = id
     this.clusterId = clusterId
-    Object.assign(this, this.#plainMethods(''))
-  }
-
-  static {
-    const counts = { explain: 0, failNext: 1, createTopic: 1, reset: 0, records: 2, credentials: 1 }
-    warnAboutExtraArguments(RemoteCluster.prototype, counts)
+    for (const [name, method] of Object.entries(clusterMethods)) this.#forward(name, method)
   }
 
   static async acquire(
@@ -86,9 +56,10 @@ export class RemoteCluster implements TestCluster {
     )
   }
 
-  /** Sets a shared deadline for all subsequent waits. */
-  endWaitsIn(waitMs: number): void {
-    this.#requestSync('begin', waitMs)
+  async takeUnfiredFaults(): Promise<string[]> {
+    return this.#isReleased
+      ? []
+      : (this.#request(this.takeUnfiredFaults, 'unfiredFaults') as Promise<string[]>)
   }
 
   /**
@@ -114,10 +85,8 @@ export class RemoteCluster implements TestCluster {
   }
 
   set waitMs(waitMs: number) {
-    this.#requestSync('setWaitMs', waitMs)
+    this.#requestSync('setWaitMs', [waitMs])
   }
-
-  // Synchronous members, as on a local cluster
 
   get brokers(): string[] {
     return instanceBrokers(this.clusterId) ?? (this.#requestSync('brokers') as string[])
@@ -127,134 +96,69 @@ export class RemoteCluster implements TestCluster {
     return this.brokers.join(',')
   }
 
-  get registryUrl(): string {
-    return this.#requestSync('registryUrl') as string
-  }
-
-  get registryUrls(): string[] {
-    return this.#requestSync('registryUrls') as string[]
-  }
-
-  get nodeIds(): readonly number[] {
-    return this.#requestSync('nodeIds') as number[]
-  }
-
-  get timing(): TestCluster['timing'] {
-    return this.#requestSync('timing') as TestCluster['timing']
-  }
-
-  credentials(user?: Parameters<TestCluster['credentials']>[0]): Credentials {
-    return buildCredentials(this.#requestSync('credentials', user) as Login)
-  }
-
-  explain(): ClusterReport {
-    const { report, text } = this.#requestSync('explain') as {
-      readonly report: Omit<ClusterReport, 'toString'>
-      readonly text: string
-    }
-    return { ...report, toString: () => text }
-  }
-
-  failNext(options: FailNextOptions): Failure {
-    return this.#failure(this.failNext, this.#requestSync('failNext', options))
-  }
-
-  cutOff(options: CutOffOptions): Failure {
-    return this.#failure(this.cutOff, this.#requestSync('cutOff', options))
-  }
-
-  holdNext(options: HoldOptions): Hold {
-    const holdIndex = this.#requestSync('holdNext', options)
-    const arrived = this.#request(this.holdNext, 'hold.arrived', holdIndex) as Hold['arrived']
-    // A test need not await `arrived`, so avoid an unhandled rejection.
-    arrived.catch(() => {})
-    return {
-      arrived,
-      release: () => void this.#requestSync('hold.release', holdIndex),
-      drop: () => void this.#requestSync('hold.drop', holdIndex),
-    }
-  }
-
-  #failure(caller: Caller, failureIndex: unknown): Failure {
-    const count = (method: string): number => this.#requestSync(method, failureIndex) as number
-    const happened = this.#request(caller, 'failure.happened', failureIndex) as Promise<void>
-    // A test need not await `happened`, so avoid an unhandled rejection.
-    happened.catch(() => {})
-    return {
-      get left() {
-        return count('failure.left')
-      },
-      get hits() {
-        return count('failure.hits')
-      },
-      happened,
-      cancel: () => void this.#requestSync('failure.cancel', failureIndex),
-    }
-  }
-
-  // Groups of methods
-
-  readonly requests = this.#methodsOf('requests')
-  readonly logDirs = this.#methodsOf('logDirs')
-  readonly clock = this.#methodsOf('clock')
-  readonly events = this.#methodsOf('events')
-
-  readonly #channel: ScenarioChannel = {
-    call: (...args) => this.#request(this.#channel.call, 'faults.call', ...args) as Promise<never>,
-    progress: () => this.#requestSync('faults.progress') as Progress,
-  }
-
-  readonly faults: TestCluster['faults'] = { ...this.#channel, ...this.#methodsOf('faults') }
-
   get assert(): ClusterAssertions {
     return this.unawaited.watch(createAssertions(this, this.#clients.errors))
   }
-
-  // Records are encoded and decoded in this process.
 
   get connect(): Connect {
     return this.#clients.connect
   }
 
-  async createTopic(options: TopicOptions): Promise<void> {
-    // Destructuring a string would hide the mistake, so pass it on to validation.
-    if (typeof options !== 'object' || options === null) {
-      await this.#request(this.createTopic, 'createTopic', options)
-      return
+  /** Adds a member that calls the host, unless this class implements it. */
+  #forward(name: string, method: Method): void {
+    const [first = '', second] = name.split('.')
+    if (first in RemoteCluster.prototype || name === 'clusterId') return
+    const members = this as unknown as Record<string, object>
+    const owner = second === undefined ? this : (members[first] ??= {})
+    const callSync = (...args: unknown[]): unknown =>
+      this.#decode(callSync, name, this.#requestSync(name, args, callSync))
+    const callAsync = async (...args: unknown[]): Promise<unknown> => {
+      if (name === 'reset') await this.#clients.close()
+      const result = await this.#request(callAsync, name, ...encodeArguments(method, args))
+      return this.#decode(callAsync, name, result)
     }
-    const { records = [], ...topic } = options
-    await this.#request(this.createTopic, 'createTopic', {
-      ...topic,
-      records: records.map(encodeForHost),
-    })
+    if (method.kind === 'property') Object.defineProperty(owner, first, { get: callSync })
+    else Reflect.set(owner, second ?? first, method.kind === 'sync' ? callSync : callAsync)
   }
 
-  async reset(): Promise<void> {
-    await this.#clients.close()
-    await this.#request(this.reset, 'reset')
+  /** Reverses the conversions of `Dispatcher`. */
+  #decode(caller: Caller, name: string, value: unknown): unknown {
+    const result = clusterMethods[name]?.result
+    if (result === storedRecords) return (value as RawRecord[]).map(toStored)
+    if (result === failureId) return this.#failure(caller, value)
+    if (result === holdId) return this.#hold(caller, value)
+    if (name === 'credentials') return buildCredentials(value as Login)
+    if (name !== 'explain') return value
+    const { report, text } = value as { readonly report: object; readonly text: string }
+    return { ...report, toString: () => text }
   }
 
-  readonly produce = this.#produceMethod('produce')
-  readonly produceAborted = this.#produceMethod('produceAborted')
-  readonly produceTwice = this.#produceMethod('produceTwice')
-
-  #produceMethod(method: string): TestCluster['produce'] {
-    const call: TestCluster['produce'] = async (topic, ...records) =>
-      toStoredRecords(await this.#request(call, method, topic, ...records.map(encodeForHost)))
-    return call
+  #hold(caller: Caller, id: unknown): Hold {
+    const arrived = this.#request(caller, 'hold.arrived', id) as Hold['arrived']
+    // A test need not await `arrived`, so avoid an unhandled rejection.
+    arrived.catch(() => {})
+    return {
+      arrived,
+      release: () => void this.#requestSync('hold.release', [id]),
+      drop: () => void this.#requestSync('hold.drop', [id]),
+    }
   }
 
-  async records<Value = unknown>(
-    topic: string,
-    options?: RecordsOptions,
-  ): Promise<StoredRecord<Value>[]> {
-    return toStoredRecords(await this.#request(this.records, 'records', topic, options))
-  }
-
-  readonly until: Until = {
-    stored: async <Value = unknown>(...args: Parameters<Until['stored']>) =>
-      toStoredRecords<Value>(await this.#request(this.until.stored, 'until.stored', ...args)),
-    ...this.#methodsOf('until'),
+  #failure(caller: Caller, id: unknown): Failure {
+    const call = (method: string): number => this.#requestSync(method, [id]) as number
+    const happened = this.#request(caller, 'failure.happened', id) as Promise<void>
+    // A test need not await `happened`, so avoid an unhandled rejection.
+    happened.catch(() => {})
+    return {
+      get left() {
+        return call('failure.left')
+      },
+      get hits() {
+        return call('failure.hits')
+      },
+      happened,
+      cancel: () => void call('failure.cancel'),
+    }
   }
 
   #request(caller: Caller, method: string, ...args: readonly unknown[]): Promise<unknown> {
@@ -264,30 +168,17 @@ export class RemoteCluster implements TestCluster {
     })
   }
 
-  #requestSync(method: string, ...args: readonly unknown[]): unknown {
+  #requestSync(method: string, args: readonly unknown[] = [], caller?: Caller): unknown {
     if (this.#isReleased) throw testEndedError(method)
-    return this.#connection.requestSync(this.#id, method, args)
+    return this.#connection.requestSync(this.#id, method, args, caller)
   }
+}
 
-  #methodsOf<Owner extends keyof TestCluster & string>(owner: Owner): MethodsOf<Owner> {
-    return this.#plainMethods(`${owner}.`) as MethodsOf<Owner>
-  }
-
-  #plainMethods(prefix: string): object {
-    const methods: Record<string, Caller> = {}
-    for (const method of [...syncMethods, ...asyncMethods]) {
-      const name = method.slice(prefix.length)
-      if (!method.startsWith(prefix) || name.includes('.')) continue
-      const isSync = (syncMethods as readonly string[]).includes(method)
-      const call = (...args: readonly unknown[]): unknown => {
-        if (!isSync) return this.#request(call, method, ...args)
-        if (this.#isReleased) throw testEndedError(method)
-        return this.#connection.requestSync(this.#id, method, args, call)
-      }
-      methods[name] = call
-    }
-    return methods
-  }
+/** Encodes the records in a call. The host checks the other arguments. */
+function encodeArguments({ args = {} }: Method, [first, ...rest]: unknown[]): unknown[] {
+  if ('records' in args) return [first, ...(rest as NewRecord[]).map(encodeForHost)]
+  if (!isObject(first) || !Array.isArray(first['records'])) return [first, ...rest]
+  return [{ ...first, records: first['records'].map(encodeForHost) }, ...rest]
 }
 
 /**
@@ -299,6 +190,3 @@ function encodeForHost(newRecord: NewRecord): NewRecord {
   const { headers: _, ...fields } = newRecord
   return { ...fields, key, value, headerList }
 }
-
-const toStoredRecords = <Value = unknown>(raw: unknown): StoredRecord<Value>[] =>
-  (raw as RawRecord[]).map(toStored<Value>)

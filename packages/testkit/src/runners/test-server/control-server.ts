@@ -43,11 +43,11 @@ export function createControlServer(token: string, call: CallMethod): Server {
       )
     // A query string is rejected too: ignoring a selector in it would widen a fault.
     const method = url.startsWith(methodPrefix) ? url.slice(methodPrefix.length) : ''
-    const route = Object.hasOwn(routes, method) ? routes[method] : undefined
+    const route = routes.get(method)
     if (route === undefined)
       throw new RequestError(
         'NOT_FOUND',
-        `unknown path ${url}; use ${methodPrefix} followed by one of ${Object.keys(routes).join(', ')}`,
+        `unknown path ${url}; use ${methodPrefix} followed by one of ${[...routes.keys()].join(', ')}`,
       )
     if (request.method !== 'POST') throw new RequestError('METHOD_NOT_ALLOWED', 'use POST')
     // `reset` ends the calls that wait for a failure or hold, so it has a reserved slot.

@@ -1,13 +1,14 @@
 /** Converts between JSON bodies and the arguments and results of the test kit's methods. */
-import { badConfig, isObject } from '../../support/arguments.ts'
+import { badConfig, isObject, validateOptions } from '../../support/arguments.ts'
+import type { Method } from '../../cluster/api/methods.ts'
+import { storedRecords } from '../../cluster/api/schemas.ts'
 import type { LocalCluster } from '../../local-cluster.ts'
-import type { RawRecord } from '../../cluster/records/record.ts'
+import { isDeeperThan, type RawRecord } from '../../cluster/records/record.ts'
 import { ExactNumber, parseExactJson } from '../../cluster/records/exact-json.ts'
 import { recordFromJson, recordToJson } from '../../cluster/records/json-record.ts'
-import { RemoteMethods } from '../host/remote-methods.ts'
+import { Dispatcher } from '../dispatcher.ts'
 import type { AdvertisedAddresses } from './advertised-addresses.ts'
-import { findViolation, isNumber, type Schema } from './json-schema.ts'
-import { requestSchema, type Route, storedRecords } from './routes.ts'
+import { bodyRules } from './routes.ts'
 
 type Body = Readonly<Record<string, unknown>>
 
@@ -17,17 +18,23 @@ export interface RequestBody {
   readonly json: unknown
 }
 
-export type CallMethod = (method: string, route: Route, body: RequestBody) => Promise<unknown>
+export type CallMethod = (method: string, route: Method, body: RequestBody) => Promise<unknown>
+
+/** Far below the depth at which serializing or comparing a value would overflow the stack. */
+const depthMax = 64
 
 /** The producers report the broker's error only as text, which includes its name. */
 const invalidRecordPattern =
   /\b(?:MESSAGE_TOO_LARGE|RECORD_LIST_TOO_LARGE|INVALID_RECORD|INVALID_TIMESTAMP)[:)]/
 
 export function jsonMethods(cluster: LocalCluster, addresses: AdvertisedAddresses): CallMethod {
-  const methods = new RemoteMethods(cluster, { isStrict: true })
+  const methods = new Dispatcher(cluster)
   return async (method, route, { text, json }) => {
-    validate(method, requestSchema(route), json, 'body')
-    const body = withExactConfigs(withExactData(method, json as Body, text))
+    if (isDeeperThan(json, depthMax))
+      throw badConfig(method, [`the body is nested more than ${depthMax} levels deep`])
+    const given = withExactConfigs(json)
+    validateOptions(method, bodyRules(route), given)
+    const body = withExactData(method, given as Body, text)
     const args = toArguments(route, body)
     if (method === 'addresses') return addresses.describe()
     if (method === 'advertise') return addresses.advertise(args[0] as string[])
@@ -38,31 +45,18 @@ export function jsonMethods(cluster: LocalCluster, addresses: AdvertisedAddresse
       throw isInvalid ? badConfig(method, [error.message]) : error
     })
     if (route.result === storedRecords) return (result as RawRecord[]).map(recordToJson)
-    return route.result === undefined ? null : result
+    return result ?? null
   }
 }
 
-function validate(method: string, schema: Schema, value: unknown, path: string): void {
-  const violation = findViolation(schema, value, path)
-  if (violation !== null) throw badConfig(method, [violation])
-}
-
 /** Kafka's configs are strings, so a number can be passed on with all its digits. */
-function withExactConfigs(body: Body): Body {
-  if (!isObject(body['configs'])) return body
+function withExactConfigs(body: unknown): unknown {
+  if (!isObject(body) || !isObject(body['configs'])) return body
   const entries = Object.entries(body['configs']).map(([key, value]) => [
     key,
     value instanceof ExactNumber ? value.text : value,
   ])
   return { ...body, configs: Object.fromEntries(entries) }
-}
-
-/** The schema cannot check expected records, because effects may have fields of the same names. */
-function checkPositions(method: string, records: readonly unknown[], path: string): void {
-  for (const [at, record] of records.entries())
-    for (const field of ['partition', 'offset', 'timestamp'])
-      if (isObject(record) && isNumber(record[field]))
-        validate(method, { type: 'integer' }, record[field], `${path}.${at}.${field}`)
 }
 
 /**
@@ -76,8 +70,6 @@ function withExactData(method: string, body: Body, text: string): Body {
   if (names.length === 0) return body
   const exact = parseExactJson(text) as Body
   const hasEffects = names.includes('output')
-  if (!hasEffects)
-    for (const name of names) checkPositions(method, body[name] as unknown[], `body.${name}`)
   const itemsOf = (name: string): unknown[] =>
     (exact[name] as unknown[]).map((item, at) =>
       hasEffects ? item : recordFromJson(item, `${method}: ${name}[${at}]`),
@@ -85,8 +77,8 @@ function withExactData(method: string, body: Body, text: string): Body {
   return { ...body, ...Object.fromEntries(names.map(name => [name, itemsOf(name)])) }
 }
 
-function toArguments(route: Route, body: Body): unknown[] {
-  const positional = { ...route.args, ...route.optionalArgs }
+function toArguments(route: Method, body: Body): unknown[] {
+  const positional = route.args ?? {}
   const args = Object.keys(positional).map(name => body[name])
   if (route.isVariadic) return args.flat()
   const options = Object.entries(body).filter(([name]) => !Object.hasOwn(positional, name))

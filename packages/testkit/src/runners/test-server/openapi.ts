@@ -1,6 +1,11 @@
 import { productVersion } from '@trimaran/common/tool'
-import { objectOf, type Schema } from './json-schema.ts'
-import { requestSchema, type Route, routes } from './routes.ts'
+import { toJsonSchema } from '@valibot/to-json-schema'
+import * as v from 'valibot'
+import { listFaults } from '../../checker/faults/catalog.ts'
+import type { Method } from '../../cluster/api/methods.ts'
+import { faultName } from '../../cluster/api/schemas.ts'
+import { fields, oneOf, type Rule } from '../../support/arguments.ts'
+import { bodyRules, routes } from './routes.ts'
 
 export const methodPrefix = '/v1/'
 
@@ -16,17 +21,31 @@ export const errorStatuses = {
   TIMEOUT: 504,
 } as const
 
-const json = (schema: Schema): object => ({ content: { 'application/json': { schema } } })
+function json(rule: Rule): object {
+  const { $schema: _, ...schema } = toJsonSchema(rule, {
+    target: 'draft-2020-12',
+    // A pipe first rejects values that valibot would mistake for an object, and then describes it.
+    typeMode: 'output',
+    ignoreActions: ['check', 'finite'],
+    overrideSchema: ({ valibotSchema, jsonSchema }) => {
+      if (valibotSchema === faultName)
+        return { type: 'string', enum: listFaults().map(({ name }) => name) }
+      // Only JavaScript callers need fractions and `Infinity`.
+      return jsonSchema.type === 'number' ? { type: 'integer' } : undefined
+    },
+  })
+  return { content: { 'application/json': { schema } } }
+}
 
-const post = (operationId: string, route: Route): object => ({
+const post = (operationId: string, route: Method): object => ({
   post: {
     operationId,
     summary: route.summary,
-    requestBody: json(requestSchema(route)),
+    requestBody: json(fields(bodyRules(route))),
     responses: {
       200: {
         description: 'Success',
-        ...json(objectOf({ result: route.result ?? { type: 'null' } })),
+        ...json(v.strictObject({ result: route.result ?? v.null() })),
       },
       default: { $ref: '#/components/responses/Error' },
     },
@@ -37,20 +56,16 @@ const get = (operationId: string, description: string): object => ({
   get: {
     operationId,
     security: [],
-    responses: { 200: { description, ...json({ type: 'object' }) } },
+    responses: { 200: { description, ...json(v.looseObject({})) } },
   },
 })
 
 export function openApiDocument(): object {
-  const code: Schema = { type: 'string', enum: Object.keys(errorStatuses) }
-  const error = objectOf({ code, message: { type: 'string' } })
+  const error = v.strictObject({ code: oneOf(Object.keys(errorStatuses)), message: v.string() })
   const description = Object.entries(errorStatuses)
     .map(([name, status]) => `${status} ${name}`)
     .join(', ')
-  const methods = Object.entries(routes).map(([name, route]) => [
-    methodPrefix + name,
-    post(name, route),
-  ])
+  const methods = [...routes].map(([name, route]) => [methodPrefix + name, post(name, route)])
   return {
     openapi: '3.1.0',
     info: { title: 'Trimaran test server', version: productVersion },
@@ -62,7 +77,7 @@ export function openApiDocument(): object {
     },
     components: {
       securitySchemes: { token: { type: 'http', scheme: 'bearer' } },
-      responses: { Error: { description, ...json(objectOf({ error })) } },
+      responses: { Error: { description, ...json(v.strictObject({ error })) } },
     },
   }
 }

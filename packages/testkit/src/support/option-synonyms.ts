@@ -1,0 +1,37 @@
+/** Other libraries' names for our options. They are rejected, but lead to the right suggestion. */
+const synonyms: Readonly<Record<string, readonly string[]>> = {
+  acls: ['allow', 'deny'],
+  allow: ['operation', 'operations'],
+  clientId: ['client'],
+  command: ['args'],
+  configs: ['configEntries'],
+  delayMs: ['delay'],
+  directory: ['dir'],
+  env: ['environment'],
+  error: ['errorCode'],
+  except: ['skip'],
+  faults: ['only'],
+  forMs: ['duration', 'durationMs'],
+  group: ['groupId', 'consumerGroup'],
+  isolation: ['isolationLevel'],
+  kind: ['type'],
+  logDirs: ['disks'],
+  mechanism: ['sasl'],
+  name: ['topic'],
+  node: ['nodeId'],
+  nodeId: ['node', 'broker', 'brokerId'],
+  nodes: ['brokers'],
+  partitions: ['numPartitions'],
+  protocol: ['ssl', 'tls'],
+  registry: ['schemaRegistry'],
+  replicationFactor: ['replicas'],
+  security: ['secure', 'sasl', 'ssl'],
+  tieredStorage: ['tiering'],
+  times: ['count'],
+  topic: ['topicName'],
+  transactionalId: ['transaction', 'txnId'],
+  users: ['acls', 'quotas'],
+}
+
+export const nameForSynonym = (key: string, names: readonly string[]): string | undefined =>
+  names.find(name => synonyms[name]?.includes(key))
