@@ -1,147 +1,110 @@
-/**
- * Measures the cost of faults. Usage: node test-cluster/features/applications/bench.ts [RELEASE]
- */
-import { spawn } from 'node:child_process'
+/** Compares the duration of fault sweeps with that of a release. `--help` lists the options. */
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { text } from 'node:stream/consumers'
-import { pathToFileURL } from 'node:url'
-import { Kafka } from 'kafkajs'
-import type { FaultName, LocalCluster } from 'trimaran'
-import { type Billing, startBilling, swallowedSendError } from '../../../examples/bugs/billing.ts'
-import { invoicesEveryOrder } from '../../../examples/bugs/contracts.ts'
-import { buildPackage, buildRelease, findRelease, root } from '../../performance/bench/builds.ts'
+import { Command, Option } from 'commander'
+import {
+  buildPackage,
+  buildRelease,
+  cacheDirectory,
+  findRelease,
+  root,
+} from '../../performance/bench/builds.ts'
+import { absent, format } from '../../performance/bench/figures.ts'
+import { markdownTable, writeBlock } from '../../performance/bench/report.ts'
+import { readConditions } from '../../performance/bench/results.ts'
+import { createProject, sweeps } from './bench-sweeps.ts'
 
-const faultRounds = 3
-const lossSecondsMax = 6
-const loadRounds = 21
-const recordsPerRound = 300
+/** The elapsed seconds of each sweep. */
+type Times = Record<string, number>
 
-const median = (values: number[]): number =>
-  values.toSorted((a, b) => a - b)[Math.floor(values.length / 2)] ?? NaN
+const page = 'docs/reference/benchmarks.md'
+const names = Object.keys(sweeps)
+const command = new Command('node test-cluster/features/applications/bench.ts')
+  .option('--release <commit>', 'the commit or checkout to compare with', '0a70170')
+  .addOption(new Option('--only <rows...>', 'the rows to measure').choices(names))
+  .addOption(new Option('--side <side>', 'measure only one side').choices(['release', 'current']))
+  .option('--reuse', "use the release's saved times, and measure only those that are missing")
+  .addOption(new Option('--publish', `write the figures to ${page}`).conflicts(['only', 'side']))
+  .parse()
+const options = command.opts()
+const selected: string[] = options.only ?? names
+const release =
+  findRelease(options.release) ?? command.error(`${options.release} is not a checkout or a commit`)
+const conditions = readConditions()
+const savedPath = join(cacheDirectory, `sweep-times-${release.commit}.json`)
+const divisorOf = (name: string): string => sweeps[name].comparedWith ?? name
 
-async function startBuilt(directory: string): Promise<LocalCluster> {
-  const built = (await import(
-    pathToFileURL(join(directory, 'index.js')).href
-  )) as typeof import('trimaran')
-  return built.startCluster()
+/** Times from another machine or Node version are not comparable. */
+function loadReleaseTimes(): Times {
+  if (!existsSync(savedPath)) return {}
+  const { machine, node, times } = JSON.parse(readFileSync(savedPath, 'utf8'))
+  return machine === conditions.machine && node === conditions.node ? times : {}
 }
 
-function report(name: string, ratios: number[], target: number): void {
-  const range = `${Math.min(...ratios).toFixed(2)} to ${Math.max(...ratios).toFixed(2)}`
-  console.log(`${name}: ${median(ratios).toFixed(2)} (range ${range}; target at most ${target})`)
-  if (!(median(ratios) <= target)) process.exitCode = 1
+function saveReleaseTimes(added: Times): void {
+  const { machine, node } = conditions
+  const times = { ...loadReleaseTimes(), ...added }
+  mkdirSync(cacheDirectory, { recursive: true })
+  writeFileSync(savedPath, JSON.stringify({ machine, node, times }))
 }
 
-/** Runs the README's test as a runner would, and returns each test's duration and error. */
-async function sweep(
-  directory: string,
-  service: Billing,
-  faults?: FaultName[],
-): Promise<{ readonly ms: number; readonly error: unknown }[]> {
-  const { testsFor } = (await import(
-    pathToFileURL(join(directory, 'runner.js')).href
-  )) as typeof import('trimaran/runner')
-  const steps: Record<'before' | 'tests' | 'after', (() => Promise<void>)[]> = {
-    before: [],
-    tests: [],
-    after: [],
+/** A sweep with the wrong result has no time, and the remaining ones still run. */
+async function measure(side: string, rows: string[], build: () => Promise<string>): Promise<Times> {
+  const times: Times = {}
+  if (rows.length === 0 || (options.side ?? side) !== side) return times
+  const project = mkdtempSync(join(tmpdir(), 'trimaran-sweeps-'))
+  try {
+    createProject(project, await build())
+    for (const name of rows) {
+      console.log(`Measuring ${name} on the ${side} side`)
+      try {
+        times[name] = (await sweeps[name].measure(project)) / 1000
+      } catch (error) {
+        console.error(error)
+        process.exitCode = 1
+      }
+    }
+  } finally {
+    rmSync(project, { recursive: true, force: true })
   }
-  const define = (_name: string, body: () => Promise<void>): number => steps.tests.push(body)
-  const { test } = testsFor({
-    test: Object.assign(define, { only: define, skip: define }),
-    beforeAll: hook => steps.before.push(hook),
-    afterAll: hook => steps.after.push(hook),
-  })
-  test.underFaults('billing', faults === undefined ? {} : { faults }, invoicesEveryOrder(service))
-  for (const hook of steps.before) await hook()
-  const results = []
-  for (const run of steps.tests) {
-    const startMs = performance.now()
-    const error = await run().catch((thrown: unknown) => thrown)
-    results.push({ ms: Math.round(performance.now() - startMs), error })
+  return times
+}
+
+const saved = options.reuse ? loadReleaseTimes() : {}
+const missing = [...new Set(selected.map(divisorOf))].filter(name => !(name in saved))
+const measured = await measure('release', missing, () => buildRelease(release))
+saveReleaseTimes(measured)
+const released = { ...saved, ...measured }
+const current = await measure('current', selected, () => buildPackage(root))
+const isComplete = process.exitCode === undefined
+
+const rows = selected.map(name => {
+  const { title, required, goal } = sweeps[name]
+  const [before, after] = [released[divisorOf(name)] ?? NaN, current[name] ?? NaN]
+  const ratio = after / before
+  if (ratio > required) process.exitCode = 1
+  const verdict = ratio > required ? 'missed' : ratio <= (goal ?? 0) ? 'goal met' : 'met'
+  const isKnown = !Number.isNaN(ratio)
+  return {
+    figures: [title, format(before, 's'), format(after, 's'), isKnown ? ratio.toFixed(2) : absent],
+    targets: [String(required), String(goal ?? absent), isKnown ? verdict : absent],
   }
-  for (const hook of steps.after) await hook()
-  return results
-}
-
-async function sweepMs(directory: string): Promise<number> {
-  const results = await sweep(directory, startBilling)
-  for (const { error } of results) if (error !== undefined) throw error
-  const totalMs = results.reduce((sum, { ms }) => sum + ms, 0)
-  console.log(`${results.length} tests in ${totalMs} ms: ${results.map(({ ms }) => ms).join(', ')}`)
-  return totalMs
-}
-
-async function lossSeconds(directory: string): Promise<number> {
-  const [, result] = await sweep(directory, swallowedSendError, ['fatal-produce-error'])
-  return result !== undefined && String(result.error).includes('Missing') ? result.ms / 1000 : NaN
-}
-
-/** Returns the duration that `trimaran test` prints for the failing fault. */
-async function uncommittedLossSeconds(directory: string, behavior: string): Promise<number> {
-  const spec = join(import.meta.dirname, '../frameworks/billing.yaml')
-  const command = [process.execPath, join(import.meta.dirname, 'uncommitted-process.ts'), behavior]
-  const args = [join(directory, 'main.js'), 'test', spec, '--fault', 'fatal-produce-error']
-  const stdout = await text(spawn(process.execPath, [...args, '--', ...command]).stdout)
-  console.log(`${behavior}: ${stdout.match(/(passed|failed) .*\(.* s\)/g)?.join('; ')}`)
-  return Number(/failed +fatal-produce-error \(.*, ([\d.]+) s\)/.exec(stdout)?.[1])
-}
-
-/** Sends one record per request, so that any cost per request shows. */
-async function loadMs(cluster: LocalCluster): Promise<number> {
-  await cluster.createTopic({ name: 'load' })
-  const kafka = cluster.connect(Kafka)
-  const [producer, consumer] = [kafka.producer(), kafka.consumer({ groupId: 'load' })]
-  await Promise.all([
-    producer.connect(),
-    consumer.subscribe({ topic: 'load', fromBeginning: true }),
-  ])
-  await consumer.run({ eachMessage: async () => {} })
-  const startMs = performance.now()
-  for (let sent = 0; sent < recordsPerRound; sent++)
-    await producer.send({ topic: 'load', messages: [{ value: 'record' }] })
-  await cluster.until.consumed('load')
-  const elapsedMs = performance.now() - startMs
-  await cluster.reset()
-  return elapsedMs
-}
-
-const [name = '86d13bf'] = process.argv.slice(2)
-const release = findRelease(name)
-if (release === null) throw new Error(`${name} is neither a checkout nor a commit`)
-const [releasedPackage, currentPackage] = [await buildRelease(release), await buildPackage(root)]
-const [released, current] = [await startBuilt(releasedPackage), await startBuilt(currentPackage)]
-try {
-  const loadRatios: number[] = []
-  // The first rounds warm up, and the order alternates so that a trend favors neither build.
-  for (let round = -4; round < loadRounds; round++) {
-    const before = round % 2 === 0 ? await loadMs(released) : null
-    const ratio = (await loadMs(current)) / (before ?? (await loadMs(released)))
-    if (round >= 0) loadRatios.push(ratio)
-  }
-  report(`Without fault rules, relative to ${release.commit}`, loadRatios, 1.05)
-} finally {
-  await Promise.all([released.stop(), current.stop()])
-}
-const [sweepRatios, losses]: [number[], number[]] = [[], []]
-for (let round = 0; round < faultRounds; round++) {
-  const before = round % 2 === 0 ? await sweepMs(releasedPackage) : null
-  sweepRatios.push((await sweepMs(currentPackage)) / (before ?? (await sweepMs(releasedPackage))))
-  losses.push(await lossSeconds(currentPackage))
-}
-report(`The default sweep, relative to ${release.commit}`, sweepRatios, 1.05)
-report('Seconds to report a lost record', losses, lossSecondsMax)
-// These runs only wait, so they can overlap.
-await Promise.all(
-  ['never commits', 'stops'].map(async behavior => {
-    const [before, after] = await Promise.all([
-      uncommittedLossSeconds(releasedPackage, behavior),
-      uncommittedLossSeconds(currentPackage, behavior),
-    ])
-    report(
-      `A loss if the consumer ${behavior}, relative to ${release.commit}`,
-      [after / before],
-      0.33,
-    )
-  }),
+})
+const header = ['run', `commit ${release.commit}`, `Trimaran ${conditions.version}`, 'ratio']
+console.log(
+  markdownTable(
+    [...header, 'required', 'goal', 'result'],
+    rows.map(({ figures, targets }) => [...figures, ...targets]),
+  ),
 )
+if (options.publish) {
+  if (!isComplete) command.error(`A sweep had the wrong result, so ${page} is unchanged.`)
+  const table = markdownTable(
+    header,
+    rows.map(({ figures }) => figures),
+  )
+  const { date, node, machine } = conditions
+  const note = `Measured on ${date} with Node ${node}, on ${machine}.`
+  writeBlock(join(root, page), 'bench-sweeps', `${table}\n\n${note}`)
+}
