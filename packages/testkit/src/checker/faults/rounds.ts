@@ -61,6 +61,10 @@ export async function rebalanceAt(
     hasRejoined ||= api === 'syncGroup' && pending.length === 0
     return response
   }
-  await fault.until(() => hasRejoined, timeoutMs)
+  // An application that exits before its first heartbeat can never learn of the rebalance.
+  const { all } = fault.host.instances
+  const next = all.length
+  const exitsTooSoon = (): boolean => pending[0] === 'heartbeat' && all[next]?.isFenced === true
+  await fault.until(() => hasRejoined || exitsTooSoon(), timeoutMs)
   fault.onRequest = null
 }

@@ -33,11 +33,18 @@ const tickMs = 10
 const idleTickMs = 50
 const closeNoticeMs = 500
 const startMsMin = 1000
+/** The default of the Java client and librdkafka. Others wait for 5 s or more. */
+const emptyFetchWaitMs = 500
 const sharedFetchWaitMs = 5
 /** A test may wait for its application's progress before it asserts anything. */
 const assertionTimeoutMs = 500
 /** A process may need a restart, a reconnect backoff and a rebalance to resume. */
 const processResumeMs = 45_000
+
+function limitFetchWait(exchange: Exchange, maxWaitMs: number): void {
+  if (Number(exchange.body['maxWaitMs']) > maxWaitMs)
+    exchange.body = { ...exchange.body, maxWaitMs }
+}
 
 const third: Stage = records => Math.max(1, Math.round(records / 3))
 const sixth: Stage = records => Math.floor(records / 6)
@@ -158,6 +165,7 @@ export class ScenarioHost implements Omit<ScenarioCalls, 'begin'> {
     const traffics = isOwn ? [this.#allTraffic, this.#identifiedTraffic] : [this.#allTraffic]
     for (const traffic of traffics) traffic.onRequest(exchange)
     const isApplication = isOwn || !this.isIdentified
+    if (sender !== null) this.#shortenEmptyFetch(exchange)
     if (this.setup.scenario?.phase === 'commit timer') this.#keepCommitsPrompt(exchange)
     const delivered = new Set<string>()
     const execute = async (): Promise<Response> => {
@@ -183,13 +191,23 @@ export class ScenarioHost implements Omit<ScenarioCalls, 'begin'> {
     }
   }
 
+  /**
+   * kafkajs stops or rejoins only once its fetches return, which would dominate a scenario. A
+   * fetch for one byte waits only while there is no record, so it returns the same batches.
+   */
+  #shortenEmptyFetch(exchange: Exchange): void {
+    if (exchange.entry.api !== 'fetch' || Number(exchange.body['minBytes']) > 1) return
+    // These runs show whether the client's own timeouts outlast its fetches, as on an idle topic.
+    if (this.cluster.timing === 'kafka' || this.setup.scenario?.trigger === 'accepted') return
+    limitFetchWait(exchange, emptyFetchWaitMs)
+  }
+
   /** sarama fetches and commits on one connection, where a waiting fetch delays the commit. */
   #keepCommitsPrompt(exchange: Exchange): void {
-    const { entry, connection, body } = exchange
+    const { entry, connection } = exchange
     if (memberApis.has(entry.api)) this.#memberConnections.add(connection)
     const isBlocking = entry.api === 'fetch' && this.#memberConnections.has(connection)
-    if (isBlocking && this.fault?.state === 'armed')
-      exchange.body = { ...body, maxWaitMs: Math.min(Number(body['maxWaitMs']), sharedFetchWaitMs) }
+    if (isBlocking && this.fault?.state === 'armed') limitFetchWait(exchange, sharedFetchWaitMs)
   }
 
   async openInstance(isProcess: boolean): ReturnType<ScenarioCalls['openInstance']> {
