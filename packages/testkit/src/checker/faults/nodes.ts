@@ -105,6 +105,7 @@ export const nodeFaults: readonly Fault[] = [
     finds: 'Retries end before a failover does',
     nodesMin: 3,
     needsKafkaTiming: true,
+    seconds: 45,
     triggers: ['produce', 'offsets'],
     requires: [facts => writes(facts) && (joins(facts) ?? commits(facts))],
     variants: [
