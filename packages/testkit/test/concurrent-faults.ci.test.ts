@@ -1,6 +1,8 @@
 /** The option `jobs`, with test functions that do and do not allow it. */
+import { execFile } from 'node:child_process'
 import { once } from 'node:events'
 import { createServer } from 'node:net'
+import { promisify } from 'node:util'
 import { Kafka } from 'kafkajs'
 import { afterAll, describe, expect, test } from 'vitest'
 import { allocatePorts } from '@trimaran/test-support/ports'
@@ -58,6 +60,20 @@ const isolated = acquire => async fixtures => {
 }
 const allPassed = ['passed', 'passed', 'passed']
 
+const program = `
+  import { Kafka } from 'kafkajs'
+  import { startHost } from '../src/runners/host/host-process.ts'
+  await startHost({ nodes: 1, ...JSON.parse(process.argv[1]) })
+  const { testWith } = await import('trimaran/node-test')
+  const options = { faults: ['lost-produce-response', 'retriable-produce-error'], jobs: 2 }
+  testWith({ nodes: 1 }).underFaults('send', options, async ({ cluster }) => {
+    await cluster.createTopic({ name: 'orders' })
+    const producer = cluster.connect(Kafka).producer()
+    await producer.connect()
+    await producer.send({ topic: 'orders', messages: [{ value: 'a' }] })
+    await cluster.assert.atLeastOnce('orders', [{ value: 'a' }])
+  })`
+
 describe.concurrent('jobs', { timeout: 90_000 }, () => {
   test('faults overlap if the function shares nothing', async () => {
     expect(await sweep(isolated())).toMatchObject({ outcomes: allPassed, overlaps: true })
@@ -86,6 +102,18 @@ describe.concurrent('jobs', { timeout: 90_000 }, () => {
   test('a filter for one fault runs no other', async () => {
     const { faults } = await sweep(isolated(), fault => fault === 'eviction')
     expect(faults).toEqual([null, 'eviction'])
+  })
+
+  test.for([
+    [{}, /^(?!.*one at a time).*# pass 3/s],
+    [{ clusters: 1 }, /^(?=.*restricts the number of clusters).*# pass 3/s],
+  ])('node:test passes with a host that has the options %o', async ([options, text]) => {
+    const { stdout, stderr } = await promisify(execFile)(
+      process.execPath,
+      ['--input-type=module', '--test-reporter=tap', '-e', program, JSON.stringify(options)],
+      { cwd: import.meta.dirname, timeout: 85_000 },
+    )
+    expect(stdout + stderr).toMatch(text)
   })
 
   test('fixed cluster ports allow only one cluster', () => {

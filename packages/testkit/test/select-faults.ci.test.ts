@@ -76,10 +76,11 @@ test('an empty shard is an error', () => {
 
 test('the quick profile lists what it leaves out, and keeps the requested faults', () => {
   const options = { include: ['tombstone', 'slow-failover'] }
-  const { running, omitted } = selectFaults({ ...options, profile: 'quick' })
-  expect(namesOf([...running, ...omitted]).sort()).toEqual(faultsOf(options).sort())
+  const { running, omission } = selectFaults({ ...options, profile: 'quick' })
+  const omitted = /faults: (.*)\./.exec(omission)[1].split(', ')
+  expect([...namesOf(running), ...omitted].sort()).toEqual(faultsOf(options).sort())
   expect(namesOf(running)).toEqual(expect.arrayContaining(options.include))
-  expect(namesOf(omitted)).toContain('cluster-outage')
+  expect(omitted).toContain('cluster-outage')
 })
 
 test("the environment selects a profile and a shard, unless the test's options do", () => {

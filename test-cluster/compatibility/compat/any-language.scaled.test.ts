@@ -66,7 +66,7 @@ for (const { folder, isInstalled, build, bug, fault } of isCiTier ? [python] : [
 
   describe.runIf(isInstalled())(`the ${folder} example`, { timeout: timeoutMs }, () => {
     test('passes', async () => {
-      const options = isCiTier ? ['--fault', fault] : ['--jobs', '3']
+      const options = isCiTier ? ['--fault', fault] : []
       const { code, output } = await testExample(copyExample(folder), options)
       expect(output).toMatch(new RegExp(`passed +${fault}[^]*Passed\\.`))
       expect(code).toBe(0)

@@ -37,15 +37,16 @@ describe.concurrent('trimaran test', { timeout: 180_000 }, () => {
   test('--bail stops a running job and its process', async ({ expect }) => {
     // The outage would outlast this test.
     const keys = { faults: ['cluster-outage', 'fatal-produce-error'], outageMs: 600_000 }
-    const { code, stdout, pids } = await run(keys, ['--bail'], 'buggy')
-    expect(stdout).toMatch(/cluster-outage: .*1 passed, 1 failed, 1 not run/s)
+    const { code, stdout, stderr, pids } = await run(keys, ['--bail'], 'buggy')
+    expect(stderr).toContain('fatal-produce-error failed beside other faults')
+    expect(stdout).toContain('1 passed, 1 failed, 1 not run')
     expect(code).toBe(4)
     await expect.poll(() => pids.filter(isRunning)).toEqual([])
   })
 
   test('an application with a fixed port passes with the default jobs', async () => {
     const env = { FIXED_PORT: String(await allocatePorts()) }
-    const { code, stderr } = await run({ env, faults: ['aborted-input', 'redelivery'] }, [])
+    const { code, stderr } = await run({ env, faults: ['aborted-input', 'unreplicated-write'] }, [])
     expect(stderr).toContain('The faults run one at a time, because one of two overlapping runs')
     expect(code).toBe(0)
   })

@@ -125,13 +125,8 @@ export function lendClusters(
     starting = Promise.allSettled([acquiring])
     const lease = await acquiring
     const using = use(lease.begin(acquireTimeoutMs))
-    await end(
-      lease,
-      await using.then(
-        ({ outcome }) => outcome === 'failed',
-        () => true,
-      ),
-    )
+    const [settled] = await Promise.allSettled([using])
+    await end(lease, settled.status === 'rejected' || settled.value.outcome === 'failed')
     return using
   }
 }

@@ -4,7 +4,7 @@ const { test } = require('trimaran/jest')
 
 const faults = ['lost-produce-response', 'eviction']
 
-test.underFaults('an order is stored once', { faults }, async ({ cluster }) => {
+test.underFaults('an order is stored once', { faults, jobs: 2 }, async ({ cluster }) => {
   await cluster.createTopic({ name: 'orders' })
   const producer = cluster.connect(Kafka).producer({ idempotent: true })
   await producer.connect()

@@ -73,25 +73,22 @@ function throttle(run: () => Promise<string>, context: ScenarioContext): () => P
   }
 }
 
-/**
- * Effects that outlive their scenario would hide every loss in the next one. Resolves with true if
- * the effects could be listed.
- */
+/** Effects that outlive their scenario would hide every loss in the next one. */
 export async function rejectStaleEffects(
   { output, items }: Expectation,
   context: ScenarioContext,
   { areGenerated = false }: { readonly areGenerated?: boolean } = {},
-): Promise<boolean> {
-  if (typeof output === 'string') return false
+): Promise<void> {
+  if (typeof output === 'string') return
   let listed: unknown[]
   try {
     listed = parseEffects(await runHelper(output.command, context), output)
   } catch (error) {
     // The table or file may not exist before the application starts.
-    if (error instanceof CommandError && error.reason === 'failed') return false
+    if (error instanceof CommandError && error.reason === 'failed') return
     throw error
   }
-  if (listed.length === 0) return true
+  if (listed.length === 0) return
   const guarantee = new Guarantee(
     'atLeastOnce',
     items.map(({ item }) => item),
@@ -99,7 +96,7 @@ export async function rejectStaleEffects(
   )
   const { missingCount } = guarantee.compare(listed)
   // An earlier scenario may have sent any number of the generated records.
-  if (areGenerated ? missingCount === items.length : missingCount > 0) return true
+  if (areGenerated ? missingCount === items.length : missingCount > 0) return
   const stale = areGenerated
     ? 'effects of the records that backlog generates'
     : 'all expected effects'

@@ -8,18 +8,14 @@ import type { TestCluster } from '../../cluster/test-cluster.ts'
 import { decodingReaders } from '../assertions/read-topic.ts'
 import type { Dependencies } from '../dependencies/types.ts'
 import type { Readiness } from '../process/types.ts'
+import type { RunControls } from '../sweep/scenario-run.ts'
 import { reservePort } from './free-port.ts'
 import type { ScenarioContext } from './scenario-context.ts'
 import type { Spec } from './spec-types.ts'
 import { addressVariables, expandVariables, withEnv } from './variables.ts'
 
-export interface ContextOptions extends Pick<
-  ScenarioContext,
-  'signal' | 'onStep' | 'mayPollSlowly'
-> {
-  /** Registers work for when the application has stopped, which is after the body returns. */
-  readonly defer: (cleanUp: () => unknown) => void
-}
+type ContextOptions = Pick<RunControls, 'signal' | 'onStep' | 'defer'> &
+  Pick<ScenarioContext, 'mayPollSlowly'>
 
 interface OpenContext extends ScenarioContext {
   readonly directory: string

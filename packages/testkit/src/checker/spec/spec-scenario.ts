@@ -1,6 +1,4 @@
 /** The test body that a spec describes. */
-import type { TestCluster } from '../../cluster/test-cluster.ts'
-import { StaleEffectsError } from '../fault-report.ts'
 import type { RunControls } from '../sweep/scenario-run.ts'
 import { SpecRun } from '../input/spec-run.ts'
 import { isDerived, writeRecords } from '../input/input-scenario.ts'
@@ -9,12 +7,7 @@ import type { ScenarioFixtures } from '../sweep/under-faults.ts'
 import { Caller } from './caller.ts'
 import { checkOutputs } from './check-outputs.ts'
 import { rejectStaleEffects } from './effects.ts'
-import {
-  applicationContext,
-  type ContextOptions,
-  openContext,
-  readinessOf,
-} from './open-context.ts'
+import { applicationContext, openContext, readinessOf } from './open-context.ts'
 import { placeRecords } from './partitioning.ts'
 import { runHelper, toCommand } from './scenario-context.ts'
 import type { Spec } from './spec-types.ts'
@@ -22,36 +15,13 @@ import type { Spec } from './spec-types.ts'
 /** On a busy machine, writing transactions or large records must not use the application's time. */
 const inputWriteMs = 300_000
 
-export interface ScenarioOptions extends ContextOptions {
-  readonly command: readonly string[]
-}
-
-/**
- * Call it after a scenario. True if its effects are visible with another `TEST_DIR` and `PORT`, and
- * null if no command can list them there.
- */
-export async function sharesEffects(
-  spec: Spec,
-  cluster: TestCluster,
-  options: ScenarioOptions,
-): Promise<boolean | null> {
-  const context = await openContext(spec, cluster, options)
-  try {
-    const listed: boolean[] = []
-    for (const each of spec.expectations) listed.push(await rejectStaleEffects(each, context))
-    return listed.includes(true) ? false : null
-  } catch (error) {
-    if (error instanceof StaleEffectsError) return true
-    throw error
-  }
-}
-
 export async function runScenario(
   spec: Spec,
   { cluster, fault, run, send, dependencies }: ScenarioFixtures,
-  { supervisor, setup, input: change }: RunControls,
-  options: ScenarioOptions,
+  controls: RunControls,
+  command: readonly string[],
 ): Promise<void> {
+  const { supervisor, setup, input: change } = controls
   const {
     write = writeRecords,
     copied = [],
@@ -64,13 +34,14 @@ export async function runScenario(
   const onProgress = (): void => cluster.endWaitsIn(timeoutMs)
   onProgress()
   const channel = channelOf(cluster)
-  const context = await openContext(spec, cluster, options)
+  const context = await openContext(spec, cluster, { ...controls, mayPollSlowly: fault !== null })
   context.onStep('creating the topics')
   for (const topic of changed.topics) await cluster.createTopic(topic)
   if (spec.reset !== undefined) {
     context.onStep('running the reset command')
     await runHelper(spec.reset, context)
   }
+  await controls.afterReset?.()
   for (const expectation of spec.expectations) await rejectStaleEffects(expectation, context)
   const { inputs } = (await change?.prepare?.(context)) ?? changed
   context.onStep('writing the input')
@@ -84,7 +55,7 @@ export async function runScenario(
     context.onStep('starting the application')
     if (change !== undefined) onProgress()
     await run({
-      ...toCommand(options.command, await applicationContext(spec, context, dependencies)),
+      ...toCommand(command, await applicationContext(spec, context, dependencies)),
       ...spec.timeouts,
       ready: readinessOf(spec, context),
     })

@@ -1,6 +1,7 @@
 import type { TestCluster } from '../../cluster/test-cluster.ts'
 import type { Baseline } from '../scenario.ts'
 import type { RunOptions, RunResult } from './scenario-run.ts'
+import type { SweepSetup } from './sweep.ts'
 
 /** Calls `use` with a further cluster, which is replaced if the result is a failure. */
 export type WithCluster = <Result extends { readonly outcome: string }>(
@@ -9,25 +10,25 @@ export type WithCluster = <Result extends { readonly outcome: string }>(
 
 /**
  * Resolves with the reason why two runs of a body cannot overlap, or null. The first run pauses
- * before it starts its application. The second completes its checks, and its application keeps
- * running while the first continues. A fixed port or a lock then fails the first run, and shared
- * effects are complete before it has received any input.
+ * between resetting its state and starting its application. The second completes its checks, and
+ * its application keeps running while the first continues. A fixed port or a lock then fails the
+ * first run, and shared effects are complete before it has received any input.
  */
 export async function tryOverlap(
   { asserts, supervision }: Baseline,
-  body: RunOptions['body'],
+  { body, spec }: Pick<SweepSetup, 'body' | 'spec'>,
   runWithoutFaults: (body: RunOptions['body']) => Promise<RunResult>,
 ): Promise<string | null> {
   if (asserts === null || (asserts === 'effects' && supervision === null))
     return 'without run and cluster.assert, nothing shows that its runs have separate effects'
   const [paused, resumed] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()]
   const first = runWithoutFaults((fixtures, controls) => {
-    const run: typeof fixtures.run = async application => {
+    const pause = (): Promise<void> => {
       paused.resolve()
-      await resumed.promise
-      return fixtures.run(application)
+      return resumed.promise
     }
-    return body({ ...fixtures, run }, controls)
+    const run: typeof fixtures.run = application => pause().then(() => fixtures.run(application))
+    return body({ ...fixtures, run }, { ...controls, afterReset: pause })
   })
   await Promise.race([paused.promise, first])
   const second = runWithoutFaults(async (fixtures, controls) => {
@@ -40,7 +41,8 @@ export async function tryOverlap(
   const failure = results.find(result => result.outcome === 'failed')
   if (failure !== undefined)
     return `one of two overlapping runs without faults failed with "${failure.error.message.split('\n')[0]}"`
-  return results[0].outcome === 'passed' && results[0].mayBeStale
+  // A spec lists its effects after the pause, and fails if they are complete.
+  return spec === undefined && results[0].outcome === 'passed' && results[0].mayBeStale
     ? "a run's effects were complete before its assertion began, so they may be those of another"
     : null
 }

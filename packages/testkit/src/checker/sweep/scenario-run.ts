@@ -4,6 +4,7 @@ import { ClusterError, sleepFor, waitAtMost } from '@trimaran/common'
 import { DeclaredDependencies } from '../dependencies/declared-dependencies.ts'
 import { reportProblems } from '../../support/arguments.ts'
 import { realClock } from '../../support/real-clock.ts'
+import { warn } from '../../support/warnings.ts'
 import type { TestCluster } from '../../cluster/test-cluster.ts'
 import {
   assertionError,
@@ -36,6 +37,12 @@ export interface RunControls {
   readonly supervisor: Supervisor
   readonly setup: Setup
   readonly input: InputChange | undefined
+  /** Aborted when the run has ended, or is interrupted. */
+  readonly signal: AbortSignal
+  readonly onStep: (step: string) => void
+  /** Registers work for when the application has stopped, which is after the body returns. */
+  readonly defer: (cleanUp: () => unknown) => void
+  readonly afterReset?: () => Promise<void>
 }
 
 export interface RunOptions extends Pick<RunControls, 'input'> {
@@ -98,6 +105,8 @@ export class ScenarioRun {
   readonly #supervisor: Supervisor
   readonly #watch: OutputWatch
   readonly #dependencies: DeclaredDependencies
+  readonly #ended = new AbortController()
+  readonly #cleanUps: (() => unknown)[] = []
   #callCount = 0
   #bodyError: unknown
   #cancelTimer = (): void => {}
@@ -141,12 +150,29 @@ export class ScenarioRun {
       await this.#dependencies.close()
       // A runner would report an assertion that is still polling as a second error.
       await waitAtMost(realClock, unwindMs, Promise.allSettled([running]))
+      this.#ended.abort()
+      // A leftover directory must not change the verdict.
+      for (const result of await Promise.allSettled(this.#cleanUps.map(async step => step())))
+        if (result.status === 'rejected') warn(`cannot clean up after a scenario: ${result.reason}`)
     }
   }
 
   get #hasTimedOut(): boolean {
     const endMs = this.#startMs + this.#options.timeoutMs - roundingMs
     return this.#watch.hasStalled || realClock.monotonicMs() >= endMs
+  }
+
+  #controls(): RunControls {
+    const { input, onStep, signal: interruption = this.#ended.signal } = this.#options
+    const signal = AbortSignal.any([interruption, this.#ended.signal])
+    return {
+      supervisor: this.#supervisor,
+      setup: this.#setup,
+      input,
+      signal,
+      onStep: step => void (signal.aborted || onStep?.(step)),
+      defer: step => this.#cleanUps.push(step),
+    }
   }
 
   async #runBody(): Promise<RunResult> {
@@ -170,9 +196,7 @@ export class ScenarioRun {
       dependencies: this.#dependencies,
     }
     try {
-      await this.#watch.run(() =>
-        this.#options.body(fixtures, { supervisor, setup, input: this.#options.input }),
-      )
+      await this.#watch.run(() => this.#options.body(fixtures, this.#controls()))
     } catch (error) {
       const { mayEndTest } = this.#options.fault?.variants[setup.scenario?.variant ?? 0] ?? {}
       if (!mayEndTest || this.#watch.violation !== null || !channel.progress().isFaultActive)

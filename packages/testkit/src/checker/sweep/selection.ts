@@ -17,8 +17,8 @@ export interface Selection {
   readonly running: readonly Fault[]
   /** The faults that `--all-faults` adds. */
   readonly further: readonly Fault[]
-  /** The faults that the `quick` profile leaves out. */
-  readonly omitted: readonly Fault[]
+  /** Says which faults the `quick` profile leaves out, if any. */
+  readonly omission: string | null
   readonly excluded: readonly Fault[]
   readonly requested: readonly FaultName[]
 }
@@ -56,11 +56,6 @@ function takeShard(selected: readonly Fault[], shard = '1/1'): Fault[] {
   return selected.filter(fault => longestFirst.indexOf(fault) % count === index - 1)
 }
 
-export const describeOmitted = ({ omitted }: Selection): string | null =>
-  omitted.length === 0
-    ? null
-    : `The quick profile leaves out these faults: ${omitted.map(({ name }) => name).join(', ')}.`
-
 export const faultOfScenario = (name: string): string => name.split('/', 1).join()
 
 /** Only `trimaran test` has a command line. */
@@ -91,11 +86,12 @@ export function selectFaults(
     options.profile === 'quick' && only.length === 0
       ? complete.filter(({ name }) => !quickFaults.has(name) && !requested.includes(name))
       : []
+  const names = omitted.map(({ name }) => name).join(', ')
   const selected = only.length > 0 ? rerun : complete.filter(fault => !omitted.includes(fault))
   return {
     complete,
     running: takeShard(selected, options.shard),
-    omitted,
+    omission: names === '' ? null : `The quick profile leaves out these faults: ${names}.`,
     further,
     excluded: faults.filter(fault => !allowed.includes(fault) && !rerun.includes(fault)),
     requested,
@@ -108,8 +104,8 @@ export function findEmptySelection(
   commandLine?: CommandLineSelection,
 ): string | null {
   if (selectFaults(options, commandLine).running.length > 0) return null
-  const { running, omitted } = selectFaults({ ...options, shard: '1/1' }, commandLine)
+  const { running, omission } = selectFaults({ ...options, shard: '1/1' }, commandLine)
   if (running.length > 0)
     return `the shard ${options.shard} is empty. Use no more shards than faults, which number ${running.length}`
-  return `no fault is selected${omitted.length > 0 ? ' in the quick profile' : ''}`
+  return `no fault is selected${omission === null ? '' : ' in the quick profile'}`
 }

@@ -50,7 +50,6 @@ export interface TestRun extends Pick<RunOptions, 'signal' | 'onStep'> {
   /** Returns the end of a failure message. `scenario` is null if the run had no plan. */
   readonly describeRerun: (scenario: string | null, needsBaseline: boolean) => string
   readonly cluster: TestCluster
-  readonly onScenario?: (position: string) => void
 }
 
 /** One registered test, during which the runner's hooks do not run again. */
@@ -59,6 +58,8 @@ interface ActiveTest extends TestRun {
   /** Why the body can be called only once in this test, as far as that is known beforehand. */
   readonly singleRunReason: string | null
   isClusterUsed: boolean
+  /** Precedes each step of the current scenario. */
+  position?: string
   readonly body?: RunOptions['body']
 }
 
@@ -142,16 +143,14 @@ export class Sweep {
   }
 
   /** Call it after the run without faults. Resolves with why faults cannot run concurrently. */
-  async findConflict(withCluster: WithCluster, signal?: AbortSignal): Promise<string | null> {
+  async findConflict(
+    withCluster: WithCluster,
+    run?: Pick<TestRun, 'signal' | 'onStep'>,
+  ): Promise<string | null> {
     if (this.#plan?.singleRunReason !== null) return 'the test function cannot be repeated'
     const { baseline } = this.#plan
-    const test = {
-      results: [],
-      singleRunReason: null,
-      isClusterUsed: false,
-      ...(signal && { signal }),
-    }
-    return tryOverlap(baseline, this.#setup.body, body =>
+    const test = { ...run, results: [], singleRunReason: null, isClusterUsed: false }
+    return tryOverlap(baseline, this.#setup, body =>
       withCluster(cluster =>
         this.#run({ ...test, cluster, body, describeRerun: () => '' }, repetitionOf(baseline)),
       ),
@@ -248,7 +247,7 @@ export class Sweep {
     if ('outcome' in chosen) return chosen
     const scenarios = plan.singleRunReason === null ? chosen : chosen.slice(0, 1)
     for (const [index, scenario] of scenarios.entries()) {
-      test.onScenario?.(`${index + 1}/${scenarios.length} ${scenario.label}`)
+      test.position = `${index + 1}/${scenarios.length} ${scenario.label}: `
       const result = await this.#runScenario(test, fault, scenario, plan)
       test.results.push(judge(result, fault, scenario, plan.baseline))
       if (result.outcome === 'failed') break
@@ -381,6 +380,7 @@ export class Sweep {
     return new ScenarioRun(test.cluster, setup, {
       body,
       ...test,
+      onStep: step => test.onStep?.(`${test.position ?? ''}${step}`),
       fault,
       input,
       isSpec: spec !== undefined,

@@ -11,7 +11,7 @@ import type { Application } from './application.ts'
 import { runJobs } from './jobs.ts'
 import { checkOptions, method, type UnderFaultsOptions } from './options.ts'
 import type { WithCluster } from './overlap.ts'
-import { describeOmitted, selectFaults } from './selection.ts'
+import { selectFaults } from './selection.ts'
 import { type FaultResult, Sweep, type SweepSetup } from './sweep.ts'
 import { failed } from './verdict.ts'
 
@@ -116,7 +116,7 @@ export function faultTests(
   })
   const executeOn = (fault: Fault | null, cluster: TestCluster): Promise<FaultResult> =>
     sweep.execute(fault, { cluster, describeRerun: rerunAdvice(title, fault, rerun) })
-  const { running } = selection
+  const { running, omission } = selection
   const jobs = Math.min(options.jobs ?? 1, running.length)
   const runConcurrently = async (): Promise<Map<Fault, FaultResult>> => {
     const conflict = withCluster
@@ -133,7 +133,6 @@ export function faultTests(
     warn(`${title}: the faults run one at a time despite the option jobs, because ${conflict}.`)
     return new Map()
   }
-  const omission = describeOmitted(selection)
   let hasBaseline = false
   let results = new Map<Fault | null, FaultResult>()
   return [null, ...running].map((fault, index) => {

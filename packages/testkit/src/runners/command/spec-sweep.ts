@@ -1,22 +1,14 @@
 /** Runs a spec without faults and then under each fault, as `test.underFaults` does. */
-import { must } from '@trimaran/common'
 import { UsageError } from '@trimaran/common/tool'
 import { StaleEffectsError } from '../../checker/fault-report.ts'
 import { faults } from '../../checker/faults/catalog.ts'
 import * as inputPlans from '../../checker/input/plans.ts'
 import type { Fault } from '../../checker/plan/fault.ts'
 import { describeChoices } from '../../checker/spec/spec-node.ts'
-import {
-  runScenario,
-  type ScenarioOptions,
-  sharesEffects,
-} from '../../checker/spec/spec-scenario.ts'
+import { runScenario } from '../../checker/spec/spec-scenario.ts'
 import type { Spec } from '../../checker/spec/spec-types.ts'
 import { runJobs } from '../../checker/sweep/jobs.ts'
-import type { WithCluster } from '../../checker/sweep/overlap.ts'
-import type { RunControls } from '../../checker/sweep/scenario-run.ts'
 import {
-  describeOmitted,
   faultOfScenario,
   findEmptySelection,
   isShard,
@@ -24,9 +16,7 @@ import {
   selectFaults,
 } from '../../checker/sweep/selection.ts'
 import { type FaultResult, Sweep } from '../../checker/sweep/sweep.ts'
-import type { ScenarioFixtures } from '../../checker/sweep/under-faults.ts'
 import type { FaultName } from '../../cluster/fault-api.ts'
-import type { TestCluster } from '../../cluster/test-cluster.ts'
 import { realClock } from '../../support/real-clock.ts'
 import { warn } from '../../support/warnings.ts'
 import type { Lease } from '../cluster-provider.ts'
@@ -98,28 +88,13 @@ function checkScenarioName(name: string): void {
   requireFaultName('--scenario', faultOfScenario(name))
 }
 
-/** The state of a fault's current scenario. */
-interface Running {
-  label: string
-  readonly cleanUps: (() => unknown)[]
-  readonly signal: AbortSignal
-}
-
-/** A leftover directory must not change the verdict. */
-async function cleanUp({ cleanUps }: Running): Promise<void> {
-  for (const result of await Promise.allSettled(cleanUps.splice(0).map(async step => step())))
-    if (result.status === 'rejected') warn(`cannot clean up after a scenario: ${result.reason}`)
-}
-
 export class SpecSweep {
   readonly #spec: Spec
   readonly #options: SweepOptions
   readonly #selection: Selection
   readonly #sweep: Sweep
   readonly #pool = new ClusterPool()
-  readonly #running = new WeakMap<TestCluster, Running>()
-  #sharesEffects: boolean | null = false
-  readonly #lend = lendClusters(
+  readonly #withCluster = lendClusters(
     () => this.#leaseWithRetries(),
     (lease, hasFailed) => lease.end(hasFailed),
   )
@@ -144,7 +119,7 @@ export class SpecSweep {
       inputPlans,
       options: given,
       selection: this.#selection,
-      body: (fixtures, controls) => this.#runBody(fixtures, controls),
+      body: (fixtures, controls) => runScenario(spec, fixtures, controls, options.command),
     })
   }
 
@@ -162,7 +137,7 @@ export class SpecSweep {
 
   /** Says which faults the profile leaves out, or is null. */
   get omission(): string | null {
-    return describeOmitted(this.#selection)
+    return this.#selection.omission
   }
 
   /** Resolves with a report for every test, including those that did not run. */
@@ -201,26 +176,23 @@ export class SpecSweep {
   }
 
   async #jobCount(signal: AbortSignal): Promise<number> {
-    const { jobs, onStatus } = this.#options
-    if (jobs === undefined) {
-      if (!usesOnlyTopics(this.#spec)) return 1
-      onStatus(null, 'checking whether two runs can overlap')
-      const obstacle = await this.#sweep.findConflict(this.#withCluster(null, signal), signal)
-      if (obstacle !== null && !signal.aborted)
-        warn(`The faults run one at a time, because ${obstacle}. --jobs 1 skips this check.`)
-      return obstacle === null ? defaultJobs : 1
-    }
-    if (this.#sharesEffects) {
+    const { jobs = usesOnlyTopics(this.#spec) ? defaultJobs : 1, onStatus } = this.#options
+    const { reset, expectations } = this.#spec
+    const isGiven = this.#options.jobs !== undefined
+    // Without `reset`, every scenario fails on shared effects anyway.
+    if (jobs === 1 || (isGiven && reset === undefined)) return jobs
+    const onStep = (step: string): void => onStatus(null, `two overlapping runs: ${step}`)
+    const conflict = await this.#sweep.findConflict(this.#withCluster, { signal, onStep })
+    onStatus(null, '')
+    if (conflict !== null && !signal.aborted)
       warn(
-        `The faults run one at a time despite --jobs ${jobs}, because all scenarios see the same effects, and one would hide another's loss. Store the effects in $TEST_DIR, or in a database whose name contains $PORT.`,
+        `The faults run one at a time${isGiven ? ` despite --jobs ${jobs}` : ''}, because ${conflict}. Keep all state in $TEST_DIR, or under a name that contains $PORT. --jobs 1 skips this check.`,
       )
-      return 1
-    }
-    if (this.#sharesEffects === null)
+    else if (isGiven && expectations.every(({ output }) => typeof output === 'string'))
       warn(
         '--jobs runs the reset command during other scenarios. If they share a database, the results are wrong.',
       )
-    return jobs
+    return conflict === null ? jobs : 1
   }
 
   /** A retry can take the cluster of a fault that has ended meanwhile. */
@@ -235,27 +207,15 @@ export class SpecSweep {
     }
   }
 
-  #withCluster(fault: FaultName | null, signal: AbortSignal): WithCluster {
-    return use =>
-      this.#lend(async cluster => {
-        const running: Running = { label: '', cleanUps: [], signal }
-        this.#running.set(cluster, running)
-        return use(cluster).finally(() => cleanUp(running))
-      }).finally(() => this.#options.onStatus(fault, ''))
-  }
-
   async #execute(definition: Fault | null, signal: AbortSignal): Promise<Executed> {
     const { onStatus, rerun } = this.#options
     const fault = definition?.name ?? null
     const startMs = realClock.monotonicMs()
     onStatus(fault, 'starting the cluster')
-    const withCluster = this.#withCluster(fault, signal)
-    const result = await withCluster(cluster =>
+    const result = await this.#withCluster(cluster =>
       this.#sweep.execute(definition, {
         cluster,
         signal,
-        onScenario: position =>
-          (must(this.#running.get(cluster), 'no job').label = `${position}: `),
         onStep: step => onStatus(fault, step),
         describeRerun: scenario =>
           scenario === null
@@ -263,28 +223,7 @@ export class SpecSweep {
             : `To exclude it, add to the spec: exceptScenarios: [${JSON.stringify(scenario)}]\n\nRerun this test: ${rerun(['--scenario', scenario])}`,
       }),
     )
+    onStatus(fault, '')
     return { ...result, fault, durationMs: realClock.monotonicMs() - startMs }
-  }
-
-  async #runBody(fixtures: ScenarioFixtures, controls: RunControls): Promise<void> {
-    const { command, jobs = 1, onStatus } = this.#options
-    const running = must(this.#running.get(fixtures.cluster), 'the test is not running')
-    await cleanUp(running)
-    const ended = new AbortController()
-    running.cleanUps.push(() => ended.abort())
-    const signal = AbortSignal.any([running.signal, ended.signal])
-    signal.throwIfAborted()
-    const options: ScenarioOptions = {
-      mayPollSlowly: fixtures.fault !== null,
-      command,
-      signal,
-      onStep: step => {
-        if (!signal.aborted) onStatus(fixtures.fault, running.label + step)
-      },
-      defer: step => running.cleanUps.push(step),
-    }
-    await runScenario(this.#spec, fixtures, controls, options)
-    if (fixtures.fault === null && jobs > 1 && this.#spec.reset !== undefined)
-      this.#sharesEffects = await sharesEffects(this.#spec, fixtures.cluster, options)
   }
 }
