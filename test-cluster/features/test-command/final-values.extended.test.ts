@@ -16,3 +16,20 @@ test.concurrent.for([
     expect(await ended).toMatchObject({ code, stdout: expect.stringMatching(stdout) })
   },
 )
+
+test.concurrent.for([
+  ['count', [], 0, /passed +backlog.*Passed\./s],
+  ['sum', ['--fault', 'backlog'], 0, /Passed\./],
+  ['lossy', ['--fault', 'backlog'], 4, /Wrong final value.*alice-\d+/s],
+  ['careless', ['--fault', 'produce-outage'], 4, /Wrong final value.*last write 1/s],
+] as const)(
+  "the %s counter is checked with the guide's spec for totals",
+  { timeout: 900_000 },
+  async ([version, args, code, stdout]) => {
+    const spec = version === 'sum' ? 'counter-sum.yaml' : 'counter.yaml'
+    const { ended } = startTrimaran(['test', spec, ...args, '--', 'node', 'counter.ts', version], {
+      cwd: import.meta.dirname,
+    })
+    expect(await ended).toMatchObject({ code, stdout: expect.stringMatching(stdout) })
+  },
+)
