@@ -41,7 +41,7 @@ describe.concurrent('a wrong topic name', { timeout: 60_000 }, () => {
 
   test.for([
     [{ input: 'ordres' }, 'the application reads `orders`; nobody read `ordres`'],
-    [{ output: 'Invoices' }, '`invoices` has records; nobody wrote to `Invoices`'],
+    [{ output: 'Invoices' }, 'there are records in `invoices`; nobody wrote to `Invoices`'],
     [{ input: 'purchases', timeoutMs: 500 }, 'reads `orders`; nobody read `purchases`'],
   ] as const)('in %j is named by cluster.assert', async ([names, text], { expect }) => {
     await using cluster = await startCluster({ nodes: 1 })

@@ -18,14 +18,11 @@ export interface LastWrite {
   readonly value: number | null
 }
 
-/** What the clients, other than the test kit's own, have done with a topic. */
-export interface TopicUse {
-  readonly name: string
-  readonly exists: boolean
-  readonly hasRecords: boolean
-  readonly isRead: boolean
-  /** Null if the requests were not logged. */
-  readonly isWritten: boolean | null
+/** A topic lacks its reader or writer, while the application uses another. */
+export interface TopicMismatch {
+  readonly text: string
+  /** Otherwise it may be no mistake, because a slower client may still get to the topic. */
+  readonly isTypo: boolean
 }
 
 /** The application's use of the cluster. Resources are in the order of their first use. */
@@ -233,7 +230,7 @@ export interface ScenarioCalls {
   /** Waits, and then closes the unused connections, as `connections.max.idle.ms` does. */
   closeIdleConnections(idleMs: number): Promise<void>
   observe(): Observation
-  listTopicUses(): TopicUse[]
+  findTopicMismatch(output: string | null): TopicMismatch | null
   end(): void
 }
 

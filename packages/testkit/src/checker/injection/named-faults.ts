@@ -13,6 +13,7 @@ import type { Progress, ScenarioCalls, Setup } from '../scenario.ts'
 import { commitTimeoutMs, defaultEvidenceTimeoutMs } from '../plan/timing.ts'
 import { isRebalancing, stalledMs } from './stopped-groups.ts'
 import { formatTimeline } from './timeline.ts'
+import { findTopicMismatch } from './topic-uses.ts'
 import type {
   ArmOptions,
   FaultName,
@@ -87,6 +88,8 @@ export class NamedFaults implements Faults {
 
   async call(name: keyof ScenarioCalls, ...args: unknown[]): Promise<unknown> {
     if (name === 'begin') return void this.#begin(args[0] as Setup)
+    if (name === 'findTopicMismatch')
+      return findTopicMismatch(this.#parts, args[0] as string | null)
     if (name === 'end') return this.#host?.end()
     const host = this.#currentHost()
     return (host[name] as (...args: unknown[]) => unknown).apply(host, args)

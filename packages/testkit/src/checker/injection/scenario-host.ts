@@ -25,7 +25,6 @@ import type {
 import { type Stage, StagedInput } from './staged-input.ts'
 import { findStoppedGroups, isRebalancing, stalledMs } from './stopped-groups.ts'
 import { memberApis } from '../../cluster/requests/membership.ts'
-import { listTopicUses } from './topic-uses.ts'
 import { type ObservedGroup, Traffic } from './traffic.ts'
 
 const tickMs = 10
@@ -67,7 +66,7 @@ function inputsToStage({ baseline, scenario }: Setup): Observation['inputs'] {
 }
 
 /** The cluster's side of one run: it observes the application, stages input and hosts the fault. */
-export class ScenarioHost implements Omit<ScenarioCalls, 'begin'> {
+export class ScenarioHost implements Omit<ScenarioCalls, 'begin' | 'findTopicMismatch'> {
   readonly cluster: TestCluster
   readonly parts: Internals
   readonly instances: Instances
@@ -315,10 +314,6 @@ export class ScenarioHost implements Omit<ScenarioCalls, 'begin'> {
         this.#allTraffic.fetched.has(topic),
       ),
     }
-  }
-
-  listTopicUses(): ReturnType<ScenarioCalls['listTopicUses']> {
-    return listTopicUses(this.parts)
   }
 
   progress(): Progress {

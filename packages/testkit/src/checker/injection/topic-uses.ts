@@ -1,25 +1,52 @@
+/** Compares the topics of a test with those that the cluster saw its clients use. */
+import { differsByOneTypo, normalizeKey } from '@trimaran/config/known-keys'
 import type { Internals } from '../../cluster/internals.ts'
 import { endOffsetOf } from '../../cluster/lag.ts'
-import type { TopicUse } from '../scenario.ts'
+import type { TopicMismatch } from '../scenario.ts'
 
-/** Lists the topics that exist, and those that a client has requested in vain. */
-export function listTopicUses({ admin: { nodes }, groups, requestFaults }: Internals): TopicUse[] {
+/** Topics such as orders-eu and orders-us, or orders1 and orders2, differ by design. */
+const stemOf = (name: string): string =>
+  name.replaceAll(/[A-Z]?[a-z]+|[A-Z]+|[^A-Za-z]/g, word => (word.length > 3 ? word : ''))
+
+const isTypo = (a: string, b: string): boolean =>
+  normalizeKey(a) === normalizeKey(b) || (stemOf(a) !== stemOf(b) && differsByOneTypo(a, b))
+
+/** Without an `output` topic, any empty topic may be the one that the test expects records in. */
+export function findTopicMismatch(parts: Internals, output: string | null): TopicMismatch | null {
+  const { admin, groups, requestFaults } = parts
   const { log } = requestFaults.enable()
   const namedIn = (api: string): Set<string> =>
     new Set(log.flatMap(each => (each.api === api ? each.topics : [])).map(({ topic }) => topic))
   const subscribed = groups.ids.flatMap(id => [...(groups.coordinator(id)?.topicsOf(id) ?? [])])
   const [read, written] = [namedIn('fetch').union(new Set(subscribed)), namedIn('produce')]
-  const existing = nodes.image?.topicsByName
-  const names = new Set([...(existing?.keys() ?? []), ...read, ...namedIn('metadata')])
-  return [...names]
-    .filter(name => !name.startsWith('_'))
-    .map(name => ({
-      name,
-      exists: existing?.has(name) === true,
-      hasRecords: (existing?.get(name)?.partitions ?? []).some(
-        ({ partition }) => endOffsetOf(nodes, name, partition) !== 0,
-      ),
-      isRead: read.has(name),
-      isWritten: log.length === 0 ? null : written.has(name),
-    }))
+  const topics = admin.nodes.image?.topicsByName ?? new Map<string, never>()
+  const hasRecords = (name: string): boolean =>
+    topics.get(name)?.partitions.some((_, at) => endOffsetOf(admin.nodes, name, at) !== 0) ?? false
+  const missing = [...namedIn('metadata').difference(read)].filter(name => !topics.has(name))
+  const unused = [...topics.keys()].filter(
+    name => name[0] !== '_' && !read.has(name) && !written.has(name),
+  )
+  const unread = unused.filter(name => name !== output && hasRecords(name))
+  const empty = (output === null ? unused : [output]).filter(
+    name => !hasRecords(name) && !written.has(name),
+  )
+  const cases = [
+    [unread, 'read', [...read].filter(name => !hasRecords(name)), 'the application reads'],
+    [unread, 'read', missing, 'the application requests the missing topic'],
+    [empty, 'wrote to', [...written], 'the application writes to'],
+    [empty, 'wrote to', missing, 'the application requests the missing topic'],
+    // Without the request log, it is unknown who has written a topic.
+    [empty, 'wrote to', log.length === 0 ? unread : [], 'there are records in'],
+  ] as const
+  const all = cases.flatMap(([names, lack, others, use]) =>
+    names.flatMap(name =>
+      others
+        .filter(other => other !== output)
+        .map(other => ({
+          text: `Check the topic names: ${use} \`${other}\`; nobody ${lack} \`${name}\`.`,
+          isTypo: isTypo(name, other),
+        })),
+    ),
+  )
+  return all.find(each => each.isTypo) ?? all[0] ?? null
 }

@@ -1,4 +1,5 @@
 /** The points in an application's traffic at which a fault can be placed. */
+import { must } from '@trimaran/common'
 import type { Baseline, Resource, Scenario, Trigger } from '../scenario.ts'
 import type { Facts } from './fault.ts'
 
@@ -59,19 +60,15 @@ export const atWrites: Points = facts => forEach('outputs', facts, 'produce')
  */
 export function atLastWrites(facts: Facts, keysMax = Infinity): Scenario[] {
   const { outputs, finalOutputs } = facts
-  return forEach('outputs', facts, 'produce', ({ name, isConsumed }) =>
-    finalOutputs.some(each => each === name || (each === null && !isConsumed)),
-  )
-    .filter(isEarly)
-    .flatMap(({ phase: _, label, ...scenario }) =>
-      (outputs[scenario.target?.index ?? 0]?.lastWrites ?? [])
-        .slice(0, keysMax)
-        .map((lastWrite, at) => ({
-          ...scenario,
-          label: label.replace(/early$/, `last write ${at + 1}`),
-          lastWrite,
-        })),
-    )
+  return latest(atWrites(facts)).flatMap(({ phase: _, ...point }) => {
+    const { name, isConsumed, lastWrites } = must(outputs[point.target?.index ?? 0], 'no topic')
+    if (!finalOutputs.some(each => each === name || (each === null && !isConsumed))) return []
+    return lastWrites.slice(0, keysMax).map((lastWrite, at) => ({
+      ...point,
+      lastWrite,
+      label: `topic ${name}, last write ${at + 1}`,
+    }))
+  })
 }
 
 /** One point for each topic, after which little or nothing is written to it. */

@@ -2,24 +2,9 @@
 import type { FaultName } from '../../cluster/fault-api.ts'
 import { faults as allFaults } from '../faults/catalog.ts'
 import { checkOptions } from '../sweep/options.ts'
-import { readDuration } from './read-values.ts'
+import { readDuration, readMapping } from './read-values.ts'
 import type { SpecNode } from './spec-node.ts'
 import type { Spec } from './spec-types.ts'
-
-export const optionNames = [
-  'faults',
-  'except',
-  'include',
-  'exceptScenarios',
-  'commits',
-  'group',
-  'clientId',
-  'timeoutMs',
-  'evidenceTimeoutMs',
-  'outageMs',
-] as const
-
-type Fields = Partial<Record<(typeof optionNames)[number], SpecNode>>
 
 const readFaults = (node: SpecNode): FaultName[] =>
   (node.kind === 'list' ? node.items() : [node]).map(each =>
@@ -34,22 +19,25 @@ function readScenarioName(node: SpecNode): string {
   )
 }
 
-export function readOptions(root: SpecNode, fields: Fields): Spec['options'] {
-  const { faults, except, include, group, clientId, timeoutMs, outageMs } = fields
-  const { exceptScenarios, commits, evidenceTimeoutMs } = fields
-  const options = {
-    ...(exceptScenarios && { exceptScenarios: exceptScenarios.oneOrMore().map(readScenarioName) }),
-    ...(commits && { commits: commits.boolean() }),
-    ...(evidenceTimeoutMs && { evidenceTimeoutMs: readDuration(evidenceTimeoutMs) }),
-    ...(faults && { faults: readFaults(faults) }),
-    ...(except && { except: readFaults(except) }),
-    ...(include && { include: readFaults(include) }),
-    ...(group && { group: group.nonEmptyText() }),
-    ...(clientId && { clientId: clientId.nonEmptyText() }),
-    ...(timeoutMs && { timeoutMs: readDuration(timeoutMs) }),
-    ...(outageMs && { outageMs: readDuration(outageMs) }),
-  }
-  const selection = except ?? faults ?? root
+const readers = {
+  faults: readFaults,
+  except: readFaults,
+  include: readFaults,
+  exceptScenarios: (node: SpecNode) => node.oneOrMore().map(readScenarioName),
+  commits: (node: SpecNode) => node.boolean(),
+  group: (node: SpecNode) => node.nonEmptyText(),
+  clientId: (node: SpecNode) => node.nonEmptyText(),
+  timeoutMs: readDuration,
+  evidenceTimeoutMs: readDuration,
+  outageMs: readDuration,
+}
+type Name = keyof typeof readers
+export const optionNames = Object.keys(readers) as Name[]
+
+export function readOptions(root: SpecNode, fields: { [N in Name]?: SpecNode }): Spec['options'] {
+  const given = optionNames.flatMap(name => fields[name] ?? [])
+  const options = readMapping(given, node => readers[node.name as Name](node))
+  const selection = fields.except ?? fields.faults ?? root
   selection.validate(() => checkOptions(options))
   return options
 }
