@@ -96,7 +96,7 @@ describe('records', () => {
     await expect(cluster.produce('orders', list)).rejects.toThrow('as separate arguments')
     const message = { topic: 'orders', messages: [] } as unknown as string
     await expect(cluster.produce(message)).rejects.toThrow(
-      'expected a topic name followed by records',
+      "topic must be a topic name, as in produce('orders', { key: 'a' })",
     )
     const typo = { key: 'a', val: 'b' }
     await expect(cluster.produce('orders', typo)).rejects.toThrow(

@@ -68,10 +68,11 @@ const arming = (summary: string, options: Rules, handle: Rule): Method => ({
   options: { ...options, ...s.arming },
 })
 
+const topicFirst = nonEmptyString("a topic name, as in produce('orders', { key: 'a' })")
 const producing = (summary: string): Method => ({
-  ...action(summary, { topic, records: s.records }, s.storedRecords),
+  ...action(summary, { topic: topicFirst, records: s.records }, s.storedRecords),
   isVariadic: true,
-  json: { records: s.jsonRecords },
+  json: { topic, records: s.jsonRecords },
 })
 
 const assertion = (summary: string, options: Rules = {}): Method => ({
