@@ -149,13 +149,16 @@ test.for([
   ['eviction', 'missed unfired', 'untested', ['eviction']],
   ['eviction', 'ran doubtful', 'untested', ['eviction/1']],
   ['cluster-outage', 'ran missed', 'untested', ['cluster-outage/1']],
+  ['fatal-produce-error', 'unfired ran', 'untested', ['fatal-produce-error/0']],
   ['worker-crash', 'missed missed', 'inapplicable', undefined],
+  ['worker-crash', 'missed unfired', 'untested', ['worker-crash']],
+  ['disk-full', 'missed missed', 'untested', ['disk-full']],
 ])('%s, whose scenarios %s, is %s', ([name, kinds, outcome, exclusions]) => {
   const fault = requireFault('', name)
-  const awaitsReaction = name === 'cluster-outage' && { outageMsMax: 1 }
+  const details = { 'cluster-outage': { outageMsMax: 1 }, 'fatal-produce-error': { lastWrite: {} } }
   const results = kinds
     .split(' ')
-    .map((kind, at) => judge(runs[kind], fault, { label: `${at}`, ...awaitsReaction }, relay))
+    .map((kind, at) => judge(runs[kind], fault, { label: `${at}`, ...details[name] }, relay))
   const verdict = combine(fault, results, null)
   expect([verdict.outcome, verdict.exclusions]).toEqual([outcome, exclusions])
   expect(verdict.message === '').toBe(kinds === 'ran ran')

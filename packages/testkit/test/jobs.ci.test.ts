@@ -22,7 +22,7 @@ test.for([
 const faults = ['eviction', 'backlog', 'redelivery'].map(name => requireFault('test', name))
 
 /** `outcomeOf` receives a fault's name, and whether the run has overlapped with another. */
-async function run(outcomeOf, options = {}) {
+async function run(outcomeOf, { isProven = true, ...options } = {}) {
   const started = []
   const running = new Set()
   const execute = async ({ name }, signal) => {
@@ -32,7 +32,7 @@ async function run(outcomeOf, options = {}) {
     await sleep(1)
     const outcome = await outcomeOf(name, job.isAlone, signal)
     running.delete(job)
-    return { outcome, message: '', scenarios: [{}], isProven: true }
+    return { outcome, message: '', scenarios: [{}], isProven }
   }
   const results = await runJobs(faults, { jobs: 3, execute, ...options })
   const outcomes = Object.fromEntries([...results].map(([{ name }, each]) => [name, each.outcome]))
@@ -45,11 +45,19 @@ test('the longest fault starts first, but with bail the quickest', async () => {
   expect(started).toEqual(['redelivery', 'eviction', 'backlog'])
 })
 
-test('a failure that only concurrency causes discards the concurrent passes', async () => {
-  const { outcomes } = await run((name, isAlone) =>
-    name === (isAlone ? 'eviction' : 'redelivery') ? 'failed' : 'passed',
+test('a timeout that only concurrency causes discards the concurrent passes', async () => {
+  const { outcomes } = await run(
+    (name, isAlone) => (name === (isAlone ? 'eviction' : 'redelivery') ? 'failed' : 'passed'),
+    { isProven: false },
   )
   expect(outcomes).toEqual({ redelivery: 'passed', backlog: 'passed', eviction: 'failed' })
+})
+
+test('proven violations that do not recur alone leave their faults untested', async () => {
+  const { outcomes } = await run((name, isAlone) =>
+    isAlone || name === 'backlog' ? 'passed' : 'failed',
+  )
+  expect(outcomes).toEqual({ redelivery: 'untested', backlog: 'passed', eviction: 'untested' })
 })
 
 test('a failure that recurs only at a later attempt alone still fails', async () => {

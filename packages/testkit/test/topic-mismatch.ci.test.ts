@@ -59,4 +59,13 @@ describe.concurrent('a wrong topic name', { timeout: 60_000 }, () => {
     cluster.waitMs = 30_000
     await expect(relay(names)({ cluster })).resolves.toBeUndefined()
   })
+
+  test('is not assumed before a slow application has started', async ({ expect }) => {
+    await using cluster = await startCluster({ nodes: 1 })
+    cluster.waitMs = 30_000
+    await cluster.createTopic({ name: 'invoice', records: orders })
+    const starting = sleep(5000).then(() => startService(cluster, relaying, { topic: 'invoice' }))
+    const checking = cluster.assert.atLeastOnce('invoices', orders)
+    await expect(checking.finally(async () => (await starting)())).resolves.toBeUndefined()
+  })
 })

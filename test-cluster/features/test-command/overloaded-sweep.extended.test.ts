@@ -45,6 +45,6 @@ test.for([
       outcome,
       message: expect.stringContaining('MARKER'),
     })
-    expect(attempts).toBe(2)
+    expect(attempts).toBe(kind === 'once' ? 4 : 2)
   },
 )

@@ -30,7 +30,8 @@ export async function explainMissingOutput(
 ): Promise<string[]> {
   const hasFired = (cluster.faults.status()?.state ?? 'armed') !== 'armed'
   const mismatch = hasFired ? undefined : await findTopicMismatch(cluster, output)
-  if (mismatch?.isTypo) return [mismatch.text]
+  if (mismatch?.isTypo)
+    return [`${mismatch.text} If it uses both, set the assertion's timeoutMs to wait for longer.`]
   const lines = cluster
     .groupIds()
     // A group that reads an empty topic has no lag either.

@@ -350,7 +350,6 @@ export const dependencyFaults: readonly Fault[] = [
     finds: 'A failed write or flush is ignored',
     // It can corrupt files outside the test.
     optIn: '--all-faults',
-    mayFindNoTarget: true,
     seconds: 35,
     requires: [handlesInput, uses(['disk'], 'writes no files in its test directory')],
     variants: [

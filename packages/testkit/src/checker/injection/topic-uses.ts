@@ -30,6 +30,8 @@ export function findTopicMismatch(parts: Internals, output: string | null): Topi
   const empty = (output === null ? unused : [output]).filter(
     name => !hasRecords(name) && !written.has(name),
   )
+  // Until the application starts, the test's own input looks like its output.
+  const hasStarted = log.length > 0 || read.size > 0
   const cases = [
     [unread, 'read', [...read].filter(name => !hasRecords(name)), 'the application reads'],
     [unread, 'read', missing, 'the application requests the missing topic'],
@@ -44,7 +46,7 @@ export function findTopicMismatch(parts: Internals, output: string | null): Topi
         .filter(other => other !== output)
         .map(other => ({
           text: `Check the topic names: ${use} \`${other}\`; nobody ${lack} \`${name}\`.`,
-          isTypo: isTypo(name, other),
+          isTypo: hasStarted && isTypo(name, other),
         })),
     ),
   )

@@ -79,7 +79,7 @@ export interface Fault {
   readonly variants: readonly Variant[]
   /** With these, `faults.inject` runs the first variant without a plan. */
   readonly triggers?: readonly Trigger[]
-  /** True if only its scenarios show whether it applies, which it does not if they all miss. */
+  /** True if it does not apply when all of its scenarios fire, but affect nothing. */
   readonly mayFindNoTarget?: boolean
   /** True if some of its scenarios run only on request, as by `--all-faults`. */
   readonly isStricterIfRequested?: boolean

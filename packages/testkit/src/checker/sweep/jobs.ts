@@ -5,7 +5,7 @@ import { warn } from '../../support/warnings.ts'
 import type { Fault } from '../plan/fault.ts'
 import { expectedSeconds } from './selection.ts'
 import type { FaultResult } from './sweep.ts'
-import { afterOverload } from './verdict.ts'
+import { afterUnconfirmedFailure } from './verdict.ts'
 
 const sampleIntervalMs = 100
 const samplesPerWindow = 10
@@ -98,20 +98,18 @@ export async function runJobs<Result extends FaultResult>(
     return suspects
   }
   const confirm = async (fault: Fault, first: Result): Promise<Result> => {
-    const mayShareState = !isIsolated && first.outcome === 'failed'
     for (let attempt = 1; !signal.aborted; attempt++) {
       const alone = await execute(fault, signal)
       if (signal.aborted) break
-      if (isIsolated) return afterOverload(alone, first)
-      if (!mayShareState || alone.outcome === 'failed') return alone
+      if (first.outcome !== 'failed' || alone.outcome === 'failed') return alone
       if (attempt < attemptsAloneMax) continue
-      warn(
-        `${fault.name} did not fail alone, so the other faults run again, one at a time. The runs may share state, the machine may be too busy, or the bug may be rare. The failure was: ${first.message.split('\n\n')[0]}`,
-      )
-      // State that causes a false failure in one run can hide a loss in another.
-      for (const [each, { outcome }] of results) if (outcome === 'passed') results.delete(each)
-      jobs = 1
-      return alone
+      if (!isIsolated && jobs > 1) {
+        warn(`${fault.name} did not fail alone, so the other faults run again, one at a time.`)
+        // State that causes a false failure in one run can hide a loss in another.
+        for (const [each, { outcome }] of results) if (outcome === 'passed') results.delete(each)
+        jobs = 1
+      }
+      return afterUnconfirmedFailure(alone, first)
     }
     return { ...first, message: `No run alone has confirmed this result.\n\n${first.message}` }
   }
@@ -121,6 +119,6 @@ export async function runJobs<Result extends FaultResult>(
   const queue = faults.toSorted((a, b) => direction * (expectedSeconds(a) - expectedSeconds(b)))
   while (results.size < queue.length && !signal.aborted)
     for (const [fault, first] of await runRound(queue.filter(each => !results.has(each))))
-      if (jobs > 1) accept(fault, await confirm(fault, first))
+      if (jobs > 1 || first.isProven) accept(fault, await confirm(fault, first))
   return results
 }

@@ -26,6 +26,8 @@ export interface ScenarioResult extends Omit<Verdict, 'outcome'> {
   /** A scenario is `missed` if its fault never fired, or affected nothing. */
   readonly outcome: Verdict['outcome'] | 'missed'
   readonly scenario: string
+  /** True for a `missed` scenario whose fault fired, but affected nothing. */
+  readonly hasFired?: true
 }
 
 export const passed: Verdict = { outcome: 'passed', message: '' }
@@ -54,12 +56,13 @@ export function judge(
 ): ScenarioResult {
   const scenario = planned.label
   const exclusions = [scenarioName(fault.name, planned)]
-  // The other scenarios of a fault cannot replace the one that outlasts the application's retries.
+  // No other scenario of a fault outlasts the application's retries, or leaves a write unrepaired.
+  const isRequired = planned.outageMsMax !== undefined || planned.lastWrite !== undefined
   const missed = (message: string): ScenarioResult => ({
     outcome: 'missed',
     message,
     scenario,
-    ...(planned.outageMsMax !== undefined && { exclusions }),
+    ...(isRequired && { exclusions }),
   })
   if (result.outcome === 'failed')
     return { ...failed(result.error), isProven: result.isProven, scenario }
@@ -72,7 +75,10 @@ export function judge(
   const { missReason, remark, doubts } = result
   if (doubts.length > 0) return { ...untested(doubts.join('\n'), exclusions), scenario }
   if (missReason !== null)
-    return missed(`The fault ${fault.name} affected nothing, because ${missReason}.`)
+    return {
+      ...missed(`The fault ${fault.name} affected nothing, because ${missReason}.`),
+      hasFired: true,
+    }
   return { ...passed, message: remark ?? '', scenario }
 }
 
@@ -90,14 +96,14 @@ export function combine(
   if (failure?.error) return { ...failed(failure.error), isProven: failure.isProven ?? false }
   if (results.every(({ outcome }) => outcome === 'missed')) {
     const message = [...new Set(results.map(each => each.message))].join('\n')
-    return fault.mayFindNoTarget
+    return fault.mayFindNoTarget && results.every(({ hasFired }) => hasFired)
       ? { outcome: 'inapplicable', message }
       : untested(`${message}\nAdd input that reaches the fault.`, [fault.name])
   }
   const lines = results.flatMap(({ scenario, message }) =>
     message === '' ? [] : results.length === 1 ? message : `${scenario}: ${message}`,
   )
-  if (gap !== null) lines.push(`The result is incomplete, because ${gap.reason}. ${gap.fix}.`)
+  if (gap !== null) lines.push(`The fault is untested, because ${gap.reason}. ${gap.fix}.`)
   const message = lines.join('\n')
   const exclusions = gap === null ? results.flatMap(each => each.exclusions ?? []) : [fault.name]
   return exclusions.length > 0 ? untested(message, exclusions) : { ...passed, message }
@@ -120,9 +126,18 @@ export function describeExclusions(
   return `To accept the gap, set this in the ${place}:\n${lines.join('\n')}`
 }
 
-/** The first failure may also have been a rare bug, so it stays visible. */
-export function afterOverload<Result extends Verdict>(result: Result, first: Verdict): Result {
-  if (result.outcome === 'failed') return result
-  const message = `It did not fail alone, but did while the test cluster was overloaded. Use fewer --jobs. The failure was: ${first.message.split('\n\n')[0]}`
-  return { ...result, message: `${result.message}\n${message}`.trim() }
+/**
+ * A busy machine can explain a timeout that did not recur alone. Only shared state or a rare bug
+ * explains a proven violation, so that leaves the result open.
+ */
+export function afterUnconfirmedFailure<Result extends Verdict>(
+  alone: Result,
+  first: Verdict,
+): Result {
+  const message = `It failed beside other faults, but not alone. The runs may share state, the machine may be too busy, or the bug may be rare. Use --jobs 1, or jobs: 1 in a test. The failure was: ${first.message.split('\n\n')[0]}`
+  return {
+    ...alone,
+    outcome: first.isProven ? 'untested' : alone.outcome,
+    message: `${alone.message}\n${message}`.trim(),
+  }
 }
