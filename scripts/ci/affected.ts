@@ -33,7 +33,7 @@ const isCheck = ({ program, file }: Job): boolean =>
   program !== null && file?.startsWith('test-cluster/') !== true
 
 function needsCheck({ program }: Job, files: readonly string[]): boolean {
-  if (program === 'actionlint') return files.some(file => file.startsWith('.github/'))
+  if (program === 'actionlint') return files.some(file => /^(\.github|examples\/ci)\//.test(file))
   return !codeCheckers.has(program ?? '') || files.some(file => !file.endsWith('.md'))
 }
 

@@ -6,7 +6,7 @@ export const infrastructure =
 
 /** If no test reads one of these, the checks alone cover it. */
 export const coveredByChecks =
-  /\.md$|^(docs|\.github)\/|(^|\/)tsconfig[\w.]*\.json$|^(\.ox\w+rc\.json|\.gitignore|scripts\/knip\.jsonc)$/
+  /\.md$|^(docs|\.github|examples\/ci)\/|(^|\/)tsconfig[\w.]*\.json$|^(\.ox\w+rc\.json|\.gitignore|scripts\/knip\.jsonc)$/
 
 /**
  * A path template in `mutation.ts` matches every file of the packages, so the simulator appears to

@@ -119,7 +119,7 @@ export const stages: readonly (CommandStage | TestStage)[] = [
     tier: 'ci',
     name: 'workflows',
     about: 'actionlint',
-    command: ['actionlint', ...globSync('.github/workflows/*.yml', { cwd: root })],
+    command: ['actionlint', ...globSync('{.github/workflows,examples/ci}/*.yml', { cwd: root })],
     isExternal: true,
   },
   {
