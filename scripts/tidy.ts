@@ -12,7 +12,7 @@ const fileLinesMax = 600
 /** A blob larger than this is data that belongs elsewhere. */
 const fileBytesMax = 512 * 1024
 const topLevel = new Set(
-  'package.json package-lock.json pnpm-workspace.yaml pnpm-lock.yaml vitest.config.ts packages deploy docker-compose.yml docs examples scripts test-cluster test-support README.md CHANGELOG.md CONTRIBUTING.md SECURITY.md LICENSE'.split(
+  'package.json package-lock.json pnpm-workspace.yaml pnpm-lock.yaml vitest.config.ts packages deploy docker-compose.yml docs examples fixtures scripts test-cluster test-support README.md CHANGELOG.md CONTRIBUTING.md SECURITY.md LICENSE'.split(
     ' ',
   ),
 )

@@ -11,7 +11,10 @@ export const versionPatterns: Readonly<Record<string, RegExp>> = {
   'deploy/helm/trimaran/values.yaml': /(?<=^ {2}tag: )\S+/gm,
   'deploy/secure/docker-compose.yml': /(?<=image: trimaran:)\S+/g,
   'docs/deploy/kubernetes.md': /(?<=[/ ]trimaran:|image\.tag=)\d\S*/g,
-  'docs/start/install.md': /(?<=trimaran-)\d\S*(?=\.tgz)/g,
+  'docs/start/install.md': /(?<=trimaran-)\d\S*(?=\.tgz)|(?<=trimaran-junit:)[\d.]+/g,
+  'examples/test-server/java/pom.xml': /(?<=trimaran-junit<\/artifactId>\s*<version>)[^<]+/,
+  'fixtures/java/pom.xml': /(?<=<version>)[^<]+/,
+  'fixtures/python/pyproject.toml': /(?<=^version = ")[^"]+/m,
   'packages/common/src/process/tool.ts': /(?<=productVersion = ')[^']+/,
 }
 

@@ -15,10 +15,13 @@ runs:
       with:
         go-version: '1.27'
         cache-dependency-path: test-cluster/**/go.sum
-    # The framework tests need 3.11. The last version that is set up becomes `python3`.
+    # The framework tests need 3.11, and the pytest plugin 3.15. The last version that is set up
+    # becomes `python3`.
     - uses: actions/setup-python@v6
       with:
-        python-version: '3.11'
+        python-version: |
+          3.11
+          3.15
     - uses: actions/setup-python@v6
       with:
         python-version-file: .python-version

@@ -15,14 +15,16 @@
       <version>4.4.0</version>
     </dependency>
     <dependency>
-      <groupId>com.google.code.gson</groupId>
-      <artifactId>gson</artifactId>
-      <version>2.15.0</version>
+      <groupId>trimaran</groupId>
+      <artifactId>trimaran-junit</artifactId>
+      <version>0.8.0</version>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
       <version>6.1.3</version>
+      <scope>test</scope>
     </dependency>
   </dependencies>
   <build>

@@ -1,31 +1,23 @@
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.google.gson.Gson;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import trimaran.junit.Cluster;
+import trimaran.junit.ClusterError;
+import trimaran.junit.WithCluster;
 
-/** Run `mvn test` with `trimaran` on the PATH. */
+@WithCluster
 class OrdersTest {
-  record Server(String controlUrl, String token, String bootstrapServers) {}
-
-  static final Gson JSON = new Gson();
-  static final HttpClient HTTP = HttpClient.newHttpClient();
-  static Process process;
-  static Server server;
+  static final Map<String, ?> ONE_ORDER =
+      Map.of("output", "orders", "expected", List.of(Map.of("value", "order-1")));
 
   /** The code under test. */
   static void publishOrder(String bootstrapServers, boolean idempotent) throws Exception {
@@ -37,48 +29,26 @@ class OrdersTest {
     }
   }
 
-  @BeforeAll
-  static void startServer() throws Exception {
-    process = new ProcessBuilder("trimaran", "test-server", "--exit-with-parent")
-        .redirectError(ProcessBuilder.Redirect.INHERIT)
-        .start();
-    server = JSON.fromJson(process.inputReader().readLine(), Server.class);
-  }
-
-  @AfterAll
-  static void stopServer() {
-    process.destroy();
-  }
-
-  static void call(String method, Map<String, ?> body) throws Exception {
-    var request = HttpRequest.newBuilder(URI.create(server.controlUrl() + "/v1/" + method))
-        .header("Authorization", "Bearer " + server.token())
-        .POST(HttpRequest.BodyPublishers.ofString(JSON.toJson(body)))
-        .build();
-    var response = HTTP.send(request, HttpResponse.BodyHandlers.ofString());
-    assertEquals(200, response.statusCode(), response.body());
-  }
-
-  static void checkUnderFault(String fault, boolean idempotent) throws Exception {
-    call("reset", Map.of());
-    call("createTopic", Map.of("name", "orders"));
-    call("faults.inject", Map.of("name", fault));
-    publishOrder(server.bootstrapServers(), idempotent);
-    var expected = List.of(Map.of("value", "order-1"));
-    call("assert.exactlyOnce", Map.of("output", "orders", "expected", expected));
-    call("faults.verify", Map.of());
+  @BeforeEach
+  void createTopic(Cluster cluster) {
+    cluster.call("createTopic", Map.of("name", "orders"));
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"lost-produce-response", "retriable-produce-error"})
-  void orderIsStoredOnce(String fault) throws Exception {
-    checkUnderFault(fault, true);
+  void orderIsStoredOnce(String fault, Cluster cluster) throws Exception {
+    cluster.call("faults.inject", Map.of("name", fault));
+    publishOrder(cluster.bootstrapServers(), true);
+    cluster.call("assert.exactlyOnce", ONE_ORDER);
+    cluster.call("faults.verify");
   }
 
   @Test
-  void orderIsDuplicatedWithoutIdempotence() {
+  void orderIsDuplicatedWithoutIdempotence(Cluster cluster) throws Exception {
+    cluster.call("faults.inject", Map.of("name", "lost-produce-response"));
+    publishOrder(cluster.bootstrapServers(), false);
     var error =
-        assertThrows(AssertionError.class, () -> checkUnderFault("lost-produce-response", false));
+        assertThrows(ClusterError.class, () -> cluster.call("assert.exactlyOnce", ONE_ORDER));
     assertTrue(error.getMessage().contains("Exactly-once"), error.getMessage());
   }
 }
