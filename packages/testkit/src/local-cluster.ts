@@ -37,6 +37,7 @@ import type {
 } from './cluster/fault-api.ts'
 import { instanceBrokers } from './cluster/clients/instance-context.ts'
 import { startOrStop } from './cluster/start-cluster.ts'
+import { collectTransactions } from './cluster/transactions.ts'
 import { internals } from './cluster/internals.ts'
 
 /**
@@ -96,6 +97,7 @@ export class LocalCluster extends Cluster implements TestCluster {
   readonly #clusterWaits = new ClusterWaits({
     cluster: this,
     topics: () => this.#topicClient,
+    transactions: () => collectTransactions(this.#parts.admin.nodes),
     unconsumed: (group, topic) =>
       this.#parts.groups.lagOf(group, topic, this.#parts.requestFaults.abandonedCommits(group)),
     waitMs: () => this.waitMs,
@@ -249,11 +251,11 @@ export class LocalCluster extends Cluster implements TestCluster {
    * down, or a test's client is still connected and could keep joining groups and creating topics.
    */
   get isAsStarted(): boolean {
-    const { nodes } = this.explain()
+    const nodes = this.#parts.admin.nodes.all
     return (
-      nodes.every(({ clients }) => clients === 0) &&
+      nodes.every(({ connectionCount }) => connectionCount === 0) &&
       nodes.length === this.#nodeCount &&
-      nodes.some(({ status }) => status?.quorum.voters.length === nodes.length)
+      nodes.some(({ node }) => node?.raft.status.voters.length === nodes.length)
     )
   }
 

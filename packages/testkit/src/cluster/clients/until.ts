@@ -28,6 +28,7 @@ const requestMsMin = 1500
 interface Sources {
   readonly cluster: Cluster
   readonly topics: () => TopicClient
+  readonly transactions: () => TransactionReport[]
   readonly unconsumed: (group: string, topic?: string) => number
   readonly waitMs: () => number
   readonly events: (filter: EventFilter) => readonly ClusterEvent[]
@@ -146,14 +147,12 @@ export class ClusterWaits implements Until {
    * responds before that.
    */
   async markers(topic: string, timeoutMs: number): Promise<void> {
-    const { cluster } = this.#sources
+    const { transactions } = this.#sources
     const pendingTransactions = (): TransactionReport[] =>
-      cluster
-        .explain()
-        .transactions.filter(
-          ({ state, partitions }) =>
-            state !== 'Ongoing' && partitions.some(each => each.topic === topic),
-        )
+      transactions().filter(
+        ({ state, partitions }) =>
+          state !== 'Ongoing' && partitions.some(each => each.topic === topic),
+      )
     for (const { transactionalId, startedMs, state } of pendingTransactions()) {
       const isSame = (other: TransactionReport): boolean =>
         other.transactionalId === transactionalId && other.startedMs === startedMs
