@@ -11,6 +11,8 @@ export interface Sweep {
   readonly goal?: number
   /** The sweep whose time on the release is the divisor. The default is this sweep. */
   readonly comparedWith?: string
+  /** The figure is the median of this many runs. The default is 1. */
+  readonly rounds?: number
   /** Resolves with the elapsed time in ms. It rejects if the command has the wrong result. */
   readonly measure: (project: string) => Promise<number>
 }
@@ -101,6 +103,7 @@ export const sweeps: Readonly<Record<string, Sweep>> = {
     title: "The README's test",
     required: 0.5,
     goal: 0.25,
+    rounds: 3,
     measure: project => readmeTestMs(project),
   },
   go: {
@@ -114,6 +117,7 @@ export const sweeps: Readonly<Record<string, Sweep>> = {
     required: 0.2,
     goal: 0.1,
     comparedWith: 'readme',
+    rounds: 3,
     measure: project => readmeTestMs(project, { TRIMARAN_TEST_PROFILE: 'quick' }),
   },
   'go-quick': {

@@ -10,7 +10,7 @@ import {
   findRelease,
   root,
 } from '../../performance/bench/builds.ts'
-import { absent, format } from '../../performance/bench/figures.ts'
+import { absent, format, medianOf } from '../../performance/bench/figures.ts'
 import { markdownTable, writeBlock } from '../../performance/bench/report.ts'
 import { readConditions } from '../../performance/bench/results.ts'
 import { createProject, sweeps } from './bench-sweeps.ts'
@@ -58,8 +58,11 @@ async function measure(side: string, rows: string[], build: () => Promise<string
     createProject(project, await build())
     for (const name of rows) {
       console.log(`Measuring ${name} on the ${side} side`)
+      const { rounds = 1, measure: measureMs } = sweeps[name]
       try {
-        times[name] = (await sweeps[name].measure(project)) / 1000
+        const samplesMs: number[] = []
+        while (samplesMs.length < rounds) samplesMs.push(await measureMs(project))
+        times[name] = medianOf(samplesMs) / 1000
       } catch (error) {
         console.error(error)
         process.exitCode = 1
