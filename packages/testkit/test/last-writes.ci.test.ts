@@ -1,3 +1,5 @@
+import { once } from 'node:events'
+import { createServer } from 'node:http'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Kafka } from 'kafkajs'
 import { describe, test } from 'vitest'
@@ -22,6 +24,28 @@ const totals =
     await run({ start: () => startService(cluster, handlers), stop })
     const expected = records.slice(-2).map(({ key, value }) => ({ key, value: { n: value } }))
     await cluster.assert.finalValues('totals', expected)
+  }
+
+/** Stores the latest value of each key in a service. The buggy version ignores its errors. */
+const storedTotals =
+  (isFixed: boolean) =>
+  async ({ cluster, run, dependencies }) => {
+    const rows = new Map<string, object>()
+    await using server = createServer((request, response) => {
+      const [, key, value] = request.url.split('/')
+      rows.set(key, { key, value })
+      response.setHeader('connection', 'close').end()
+    }).listen(0, '127.0.0.1')
+    await once(server, 'listening')
+    const { address } = await dependencies.proxy(`127.0.0.1:${server.address().port}`)
+    const store = ({ key, value }) =>
+      fetch(`http://${address}/${key}/${value}`).catch(
+        () => isFixed && sleep(50).then(() => store({ key, value })),
+      )
+    await cluster.createTopic({ name: 'orders', records, partitions: 1 })
+    const handlers = () => ({ eachMessage: ({ message }) => store(message) })
+    await run({ start: () => startService(cluster, handlers), stop })
+    await cluster.assert.finalValues(() => [...rows.values()], records.slice(-2))
   }
 
 /** Connects on the first call. The buggy version keeps a promise that was rejected. */
@@ -66,6 +90,19 @@ describe.concurrent('underFaults', { timeout: 60_000 }, () => {
       ),
     )
   })
+
+  test.for([
+    [false, /^failed.*Wrong final value.*mid-stream/s],
+    [true, /^passed/],
+  ] as const)(
+    'reaches the last writes to a dependency, fixed: %s',
+    async ([isFixed, result], { expect }) => {
+      const { outcome, message } = await sweep('dependency-outage', storedTotals(isFixed), {
+        outageMs: 500,
+      })
+      expect(`${outcome} ${message}`).toMatch(result)
+    },
+  )
 
   test.for([
     ['is kept', false, 50, 'failed'],
