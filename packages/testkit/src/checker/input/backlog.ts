@@ -44,7 +44,7 @@ const inputOf = ({ inputs }: Spec): Input => must(inputs[0], 'the spec has no in
 const mustAppear = (expectation: Expectation, item: unknown): boolean =>
   !hasFinalValues(expectation) || fieldAt(item, 'value') !== null
 
-/** Unless the copies have the values of the spec's own keys, each of their keys must only appear. */
+/** Unless the copies have the values of the spec's own keys, their keys must only appear. */
 function expectCopies(expectation: Expectation, haveSameValues: boolean): Expectation[] {
   const { items, guarantees } = expectation
   // Any retried call of a copy can change its values, not only the last one.
