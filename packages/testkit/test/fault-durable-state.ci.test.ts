@@ -2,7 +2,7 @@ import { Kafka } from 'kafkajs'
 import { expect, test } from 'vitest'
 import { orders, startService, stop, sweep } from './support/sweeps.ts'
 
-/** The queue of a durable sink outlives an instance. Both kinds drain theirs in `stop`. */
+/** The test kit cannot tell a durable queue from this array. Both kinds are drained in `stop`. */
 const queueingSink =
   (isDurable: boolean) =>
   async ({ cluster, run }) => {
@@ -26,9 +26,10 @@ const queueingSink =
     await cluster.assert.atLeastOnce(table, ['o1'], { timeoutMs: 4000 })
   }
 
-test('crash-in-flight does not fail an in-process durable queue', { timeout: 60_000 }, async () => {
+test('a queue that outlives an in-process crash is untested', { timeout: 60_000 }, async () => {
   expect(await sweep('crash-in-flight', queueingSink(true))).toMatchObject({
-    outcome: 'passed',
+    outcome: 'untested',
+    message: expect.stringMatching(/run\({ command }\).*exceptScenarios/s),
   })
 })
 

@@ -67,6 +67,7 @@ test.each([
     "unknown option 'topik', use 'topic'",
   ],
   ['failNext', { api: 'produce', delayMs: 1, topic: null }, 400, 'topic must be a topic name'],
+  ['failNext', { api: 'produce', delayMs: 1.5 }, 400, 'delayMs must be an integer'],
   ['failNext?topic=a', { api: 'produce', delayMs: 1 }, 404, 'unknown path'],
   ['stop', {}, 400, 'nodeId is missing'],
   ['kill', { nodeId: 9 }, 400, '9'],
@@ -211,7 +212,8 @@ test('the OpenAPI document describes every method of the test kit, and each one 
   const failure = await call('failNext', { api: 'metadata', delayMs: 1, clientId: 'trimaran-cli' })
   await clientMetadata()
   await each('failure.happened failure.hits failure.left', { id: failure })
-  await each('failure.left failure.cancel', { id: await call('cutOff', { clientId: 'other' }) })
+  const unused = await call('cutOff', { clientId: 'other', optional: true })
+  await each('failure.left failure.cancel', { id: unused })
   for (const ending of ['hold.release', 'hold.drop']) {
     const id = await call('holdNext', { api: 'metadata', clientId: 'trimaran-cli' })
     await Promise.all([clientMetadata(), each(`hold.arrived ${ending}`, { id })])

@@ -84,7 +84,7 @@ test('a failNext handle works across processes', async () => {
   await producer.send({ topic: 'orders', messages: [{ key: 'a', value: 'b' }] })
   await failure.happened
   expect(failure.left).toBe(0)
-  const cancelled = cluster.failNext({ api: 'produce', after: 'stored' })
+  const cancelled = cluster.failNext({ api: 'produce', after: 'stored', optional: true })
   cancelled.cancel()
   await expect(cancelled.happened).rejects.toThrow('cancelled')
 })

@@ -3,6 +3,10 @@ import { execFile } from 'node:child_process'
 import { promisify } from 'node:util'
 import { Kafka } from 'kafkajs'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { firedLateMessage } from '../src/checker/fault-report.ts'
+import { jsonMethods } from '../src/runners/test-server/json-methods.ts'
+import { clusterMethods, remoteMethods } from '../src/cluster/api/methods.ts'
+import { startCluster } from '../src/local-cluster.ts'
 import { HostProvider, openProvider } from '../src/runners/cluster-provider.ts'
 import { endLease } from '../src/runners/cluster-tests.ts'
 import { testWith } from '../src/runners/vitest.ts'
@@ -35,12 +39,14 @@ describe.each([
 
   test('each fault with a wrong name fails the test, and lists what the clients sent', async () => {
     const error = await run(async cluster => {
-      cluster.failNext({ ...delay, topic: 'ordres' })
-      cluster.holdNext({ api: 'offsetCommit', group: 'biling' })
+      const failure = cluster.failNext({ ...delay, topic: 'ordres' })
+      const hold = cluster.holdNext({ api: 'offsetCommit', group: 'biling' })
       cluster.cutOff({ clientId: 'shpo' })
       cluster.faults.inject('lost-produce-response', { topics: ['ordres'] })
       await send(cluster)
-      // Neither of these is meant to withdraw a fault.
+      // A test ends its faults like this whether or not they have fired.
+      failure.cancel()
+      hold.release()
       cluster.heal()
       await cluster.stop()
     })
@@ -59,10 +65,19 @@ describe.each([
       cluster.failNext(delay)
       return cluster.produce('orders', { value: 'a' })
     })
-    expect(error).toContain("since then, and the test kit's own trigger no fault")
+    expect(error).toContain("The test kit's own requests do not count")
   })
 
-  test('a fault that has fired, is optional, or was cancelled or verified passes', async () => {
+  test('a fault that fires only after the last assertion fails the test', async () => {
+    const error = await run(async cluster => {
+      cluster.faults.inject('retriable-produce-error')
+      await cluster.assert.atLeastOnce([1], [1])
+      await send(cluster)
+    })
+    expect(error).toContain(firedLateMessage('retriable-produce-error'))
+  })
+
+  test('a fault that has fired, is optional or was verified passes', async () => {
     const error = await run(async cluster => {
       cluster.cutOff({ clientId: 'before-the-reset' })
       await cluster.reset()
@@ -72,9 +87,6 @@ describe.each([
       cluster.holdNext({ api: 'offsetCommit', optional: true })
       cluster.cutOff({ clientId: 'other', optional: true })
       cluster.faults.inject('eviction', { optional: true })
-      cluster.cutOff({ clientId: 'other' }).cancel()
-      cluster.holdNext({ api: 'fetch' }).release()
-      cluster.holdNext({ api: 'fetch' }).drop()
       await send(cluster)
       await cluster.faults.verifyFired()
       cluster.cutOff({ clientId: 'other' })
@@ -82,6 +94,18 @@ describe.each([
     })
     expect(error).toBeNull()
   })
+})
+
+test('an HTTP call that awaits a fault ends after the default timeout', async () => {
+  await using cluster = await startCluster(options)
+  cluster.waitMs = 50
+  const routes = { ...clusterMethods, ...remoteMethods }
+  const callMethod = jsonMethods(cluster, null)
+  const call = (name, json) => callMethod(name, routes[name], { text: JSON.stringify(json), json })
+  const hold = await call('holdNext', { api: 'offsetCommit', group: 'biling' })
+  await expect(call('hold.arrived', { id: hold })).rejects.toThrow('within 50 ms')
+  const failure = await call('failNext', delay)
+  await expect(call('failure.happened', { id: failure })).rejects.toThrow('within 50 ms')
 })
 
 const withCluster = testWith(options)

@@ -142,7 +142,7 @@ export interface Faults {
   verify(options?: { readonly allowStopped?: boolean }): Promise<void>
   /**
    * Rejects if a fault from `inject`, `failNext`, `holdNext` or `cutOff` has not fired, unless it
-   * is optional or the test has cancelled it. The fixtures check this after each test.
+   * is optional. The fixtures check this after each test.
    */
   verifyFired(): Promise<void>
 }

@@ -82,8 +82,10 @@ export class NamedFaults implements Faults {
     const { optional: _, ...scope } = structuredClone(options)
     const host = this.#currentHost()
     host.inject({ fault: name, scope })
-    const hasFired = (): boolean => host.fault?.state !== 'armed'
-    this.#withdraw = this.#parts.requestFaults.armed.add(method, [name], options, hasFired)
+    this.#withdraw = this.#parts.requestFaults.armed.add(method, [name], options, {
+      hasFired: () => host.fault?.state !== 'armed',
+      describeIfLate: () => (host.fault?.wasArmedWhenSettled ? firedLateMessage(name) : null),
+    })
   }
 
   async call(name: keyof ScenarioCalls, ...args: unknown[]): Promise<unknown> {

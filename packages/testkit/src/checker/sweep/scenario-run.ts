@@ -199,7 +199,8 @@ export class ScenarioRun {
       await this.#watch.run(() => this.#options.body(fixtures, this.#controls()))
     } catch (error) {
       const { mayEndTest } = this.#options.fault?.variants[setup.scenario?.variant ?? 0] ?? {}
-      if (!mayEndTest || this.#watch.violation !== null || !channel.progress().isFaultActive)
+      const isCheck = this.#watch.violation !== null || toError(error).name === 'AssertionError'
+      if (!mayEndTest || isCheck || !channel.progress().isFaultActive)
         throw (this.#bodyError = toError(error))
       return {
         outcome: 'never-fired',
@@ -214,9 +215,12 @@ export class ScenarioRun {
       if (state === 'armed')
         return { outcome: 'never-fired', message: neverFiredMessage({ name: fault }) }
       const isDown = needsRestart && state !== 'fired'
-      const { phase, target } = setup.scenario ?? {}
+      const { phase = '', target, lastWrite } = setup.scenario ?? {}
       // The test's checks need not cover every later request that the plan aims at.
-      const isLater = phase === 'mid-stream' || (target?.index ?? 0) > 0
+      const isLater =
+        ['mid-stream', 'last input'].includes(phase) ||
+        lastWrite !== undefined ||
+        (target?.index ?? 0) > 0
       if (isLater && (isDown || channel.progress().wasArmedWhenSettled))
         return { outcome: 'never-fired', message: firedLateMessage(fault) }
       if (isDown)

@@ -327,7 +327,10 @@ export class Sweep {
     if (!isLoss(result) || !result.hasDiscounted || singleRunReason !== null) return result
     // `stop` may have drained a durable queue. Without `stop`, the next instance must drain it.
     const second = await this.#run(test, { ...setup, suspendsOnCrash: true }, fault)
-    return second.outcome === 'passed' ? second : result
+    if (second.outcome !== 'passed') return result
+    const doubt =
+      'The next instance completed work whose input was committed before the crash. That is safe if the work waits in durable storage, but not if it waits in a variable that both instances share. Use run({ command }) to kill a real process.'
+    return { ...second, doubts: [...second.doubts, doubt] }
   }
 
   async #rejectStaleState(test: ActiveTest): Promise<void> {

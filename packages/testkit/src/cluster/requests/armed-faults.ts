@@ -5,10 +5,15 @@ import type { ArmOptions, LoggedRequest } from '../fault-api.ts'
 /** Enough to spot a misspelling. A client can send any number of distinct names. */
 const namesMax = 20
 
-interface ArmedFault {
+interface FaultState {
+  readonly hasFired: () => boolean
+  /** Returns a message if the fault fired only after the test's checks. */
+  readonly describeIfLate?: () => string | null
+}
+
+interface ArmedFault extends FaultState {
   /** The call that armed it, as source code. */
   readonly call: string
-  readonly hasFired: () => boolean
   /** For each API, the number of requests since then, and the names in them. */
   readonly seen: Map<string, { count: number; readonly names: Map<string, Set<unknown>> }>
 }
@@ -30,10 +35,10 @@ export class ArmedFaults {
     method: string,
     args: readonly unknown[],
     options: ArmOptions,
-    hasFired: () => boolean,
+    state: FaultState,
   ): () => void {
     const call = `${method}(${[...args, options].map(formatValue).join(', ')})`
-    const fault = { call, hasFired, seen: new Map() }
+    const fault = { ...state, call, seen: new Map() }
     if (options.optional !== true) this.#faults.add(fault)
     return () => void this.#faults.delete(fault)
   }
@@ -50,11 +55,13 @@ export class ArmedFaults {
     }
   }
 
-  /** Describes each fault that has not fired. It is reported only once. */
+  /** Describes each fault that has not fired in time. It is reported only once. */
   takeUnfired(): string[] {
-    const unfired = [...this.#faults].filter(({ hasFired }) => !hasFired())
+    const faults = [...this.#faults]
     this.#faults.clear()
-    return unfired.map(describeUnfired)
+    return faults.flatMap(each =>
+      each.hasFired() ? (each.describeIfLate?.() ?? []) : describeUnfired(each),
+    )
   }
 }
 
@@ -65,7 +72,7 @@ function describeUnfired({ call, seen }: ArmedFault): string {
     )
     return `  ${count} ${api}: ${lists.join('; ')}`
   })
-  const none = "No client has sent a request since then, and the test kit's own trigger no fault."
+  const none = "No client has sent a request since then. The test kit's own requests do not count."
   return [
     `${call} never fired. ${lines.length === 0 ? none : 'The requests since then:'}`,
     ...lines,

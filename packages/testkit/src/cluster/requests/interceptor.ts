@@ -229,7 +229,8 @@ export class Interceptor {
     // No request of a client that is cut off may reach another rule, which could execute it.
     if (definition.method === 'cutOff') this.#rules.unshift(rule)
     else this.#rules.push(rule)
-    return rule.createHandle(this.#armed.add(definition.method, [], options, () => rule.hasFired))
+    this.#armed.add(definition.method, [], options, { hasFired: () => rule.hasFired })
+    return rule.createHandle()
   }
 
   #activeRules(): RequestRule[] {

@@ -45,8 +45,7 @@ export class RequestRule {
     return this.#left > 0
   }
 
-  /** `onCancel` runs if the test cancels the rule, and not if the cluster does. */
-  createHandle(onCancel: () => void): Failure {
+  createHandle(): Failure {
     const counts = () => ({ left: this.#left, hits: this.#hits })
     return {
       get left() {
@@ -56,10 +55,7 @@ export class RequestRule {
         return counts().hits
       },
       happened: this.#happened.promise,
-      cancel: () => {
-        onCancel()
-        this.cancel()
-      },
+      cancel: () => this.cancel(),
     }
   }
 

@@ -1,4 +1,6 @@
 /** Converts between JSON bodies and the arguments and results of the test kit's methods. */
+import { ClusterError, waitAtMost } from '@trimaran/common'
+import { realClock } from '../../support/real-clock.ts'
 import { badConfig, isObject, validateOptions } from '../../support/arguments.ts'
 import type { Method } from '../../cluster/api/methods.ts'
 import { storedRecords } from '../../cluster/api/schemas.ts'
@@ -34,10 +36,16 @@ export function jsonMethods(cluster: LocalCluster, addresses: AdvertisedAddresse
       throw badConfig(method, [`the body is nested more than ${depthMax} levels deep`])
     const given = withExactConfigs(json)
     validateOptions(method, bodyRules(route), given)
+    // A fraction is usually a duration in seconds, which would make a fault far too short.
+    for (const [name, value] of Object.entries(given as Body))
+      if (typeof value === 'number' && !Number.isInteger(value))
+        throw badConfig(method, [`${name} must be an integer, got ${value}`])
     const body = withExactData(method, given as Body, text)
     const args = toArguments(route, body)
     if (method === 'addresses') return addresses.describe()
     if (method === 'advertise') return addresses.advertise(args[0] as string[])
+    if (method === 'hold.arrived' || method === 'failure.happened')
+      return awaitFault(method, methods.execute(method, args), cluster.waitMs)
     // A list of effects is a snapshot, so waiting for more of them would only delay the failure.
     if (Array.isArray(body['output'])) args[2] = { timeoutMs: 0, ...(args[2] as Body) }
     const result = await methods.execute(method, args).catch((error: Error) => {
@@ -47,6 +55,24 @@ export function jsonMethods(cluster: LocalCluster, addresses: AdvertisedAddresse
     if (route.result === storedRecords) return (result as RawRecord[]).map(recordToJson)
     return result ?? null
   }
+}
+
+/** Neither pytest nor JUnit has a default timeout, so a misspelled selector would hang the test. */
+async function awaitFault(
+  method: string,
+  firing: Promise<unknown>,
+  waitMs: number,
+): Promise<unknown> {
+  const result = await waitAtMost(
+    realClock,
+    waitMs,
+    firing.then(value => value ?? null),
+  )
+  if (result !== undefined) return result
+  throw new ClusterError(
+    'RPC_TIMEOUT',
+    `${method}: the fault has not affected its requests within ${waitMs} ms. Check its topic, group and client ID.`,
+  )
 }
 
 /** Kafka's configs are strings, so a number can be passed on with all its digits. */
