@@ -1,4 +1,4 @@
-/** Runs `service.ts`, appends its PID to the file PIDS, and listens on FIXED_PORT if that is set. */
+/** Runs `service.ts`, appends its PID to the file PIDS, and listens on FIXED_PORT if it is set. */
 import { once } from 'node:events'
 import { appendFileSync } from 'node:fs'
 import { createServer } from 'node:net'

@@ -1,11 +1,5 @@
 import { UsageError } from '@trimaran/common/tool'
-import {
-  defineCommand,
-  oneOf,
-  type OptionSpec,
-  repeatable,
-  wholeNumber,
-} from './define-command.ts'
+import { defineCommand, oneOf, type OptionSpec, repeatable, wholeNumber } from './define-command.ts'
 
 /** Without this, a user would take "unknown option" to mean that no run is strict. */
 const removedStrict: OptionSpec<never> = {

@@ -22,14 +22,7 @@ export async function runScenario(
   command: readonly string[],
 ): Promise<void> {
   const { supervisor, setup, input: change } = controls
-  const {
-    write = writeRecords,
-    copied = [],
-    optional = [],
-    spec: changed = spec,
-    steps,
-    afterCall,
-  } = change ?? {}
+  const { write = writeRecords, spec: changed = spec, steps, afterCall } = change ?? {}
   const timeoutMs = (change && setup.timeoutMs) ?? cluster.waitMs
   const onProgress = (): void => cluster.endWaitsIn(timeoutMs)
   onProgress()
@@ -81,8 +74,8 @@ export async function runScenario(
   for (const input of changed.inputs)
     if ('target' in input)
       await caller.send(input, send, async record => afterCall?.(specRun, record))
-  for (const record of copied) caller.allowCopy(record)
-  for (const record of optional) caller.allowLoss(record)
+  for (const record of change?.copied ?? []) caller.allowCopy(record)
+  for (const record of change?.optional ?? []) caller.allowLoss(record)
   const sent = await change?.finish?.(specRun)
   context.onStep('checking the output')
   await checkOutputs(sent ?? changed, cluster, caller, context)
