@@ -15,6 +15,7 @@ const group = {
 /** A command that reads a topic, writes another, and stores rows in a database. */
 const relay = {
   scope: {},
+  platform: 'linux',
   supervision: 'command',
   asserts: 'effects',
   canStopGracefully: true,
@@ -129,6 +130,7 @@ test.for([
   ['dependency-outage', { dependencies: [] }, 'untested', 'Declare'],
   ['dependency-outage', { dependencies: [], asserts: 'topics' }, 'inapplicable', 'no declared'],
   ['dependency-hang', { dependencies: [] }, 'untested', 'Declare'],
+  ['disk-full', { platform: 'darwin' }, 'inapplicable', 'Linux'],
   ['transaction-timeout', {}, 'inapplicable', 'no transactions'],
 ])('%s with %j is %s', ([name, options, outcome, text]) => {
   const message = expect.stringContaining(text)

@@ -71,6 +71,17 @@ test('a fault that is untested only beside others passes', async () => {
   expect(Object.values(outcomes)).toEqual(['passed', 'passed', 'passed'])
 })
 
+test('an isolated job that overload leaves untested runs again alone', async () => {
+  const outcomeOf = async (name, isAlone) => {
+    if (isAlone || name !== 'eviction') return 'passed'
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 700)
+    await sleep(1200)
+    return 'untested'
+  }
+  const { outcomes } = await run(outcomeOf, { isIsolated: true, isProven: false })
+  expect(outcomes.eviction).toBe('passed')
+})
+
 test('a proven failure of isolated jobs is final', async () => {
   const { outcomes } = await run((_, isAlone) => (isAlone ? 'passed' : 'failed'), {
     isIsolated: true,

@@ -81,6 +81,21 @@ describe.concurrent('underFaults', { timeout: 60_000 }, () => {
     },
   )
 
+  test.for([{ name: 'AssertionError' }, { matcherResult: {} }])(
+    'fails a check that throws %j during a rejected connect',
+    async (fields, { expect }) => {
+      const body = fixtures =>
+        lazyProducer(
+          true,
+          1,
+        )(fixtures).catch(() => {
+          throw Object.assign(new Error('a record is lost'), fields)
+        })
+      const scenarios = ['cluster-outage/a rejected connect']
+      expect((await sweep('cluster-outage', body, { scenarios })).outcome).toBe('failed')
+    },
+  )
+
   test('passes a service that repeats its last writes', async ({ expect }) => {
     const { outcome, scenarios } = await sweep('fatal-produce-error', totals())
     expect(outcome).toBe('passed')

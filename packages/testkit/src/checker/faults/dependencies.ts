@@ -351,7 +351,11 @@ export const dependencyFaults: readonly Fault[] = [
     // It can corrupt files outside the test.
     optIn: '--all-faults',
     seconds: 35,
-    requires: [handlesInput, uses(['disk'], 'writes no files in its test directory')],
+    requires: [
+      ({ platform }) => (platform === 'linux' ? null : { reason: 'it needs Linux' }),
+      handlesInput,
+      uses(['disk'], 'writes no files in its test directory'),
+    ],
     variants: [
       { plan: failing(['disk'], '', atInputUntilReaction), ...failDependency },
       ...overlaps(['disk']),

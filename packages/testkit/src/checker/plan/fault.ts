@@ -23,6 +23,7 @@ export interface Facts extends Baseline {
   readonly spec: Spec | undefined
   readonly inputPlans: InputPlans | undefined
   readonly nodeCount: number
+  readonly platform: NodeJS.Platform
   /** True if the test declares that the application never commits. */
   readonly deniesCommits: boolean
   readonly hasKafkaTiming: boolean

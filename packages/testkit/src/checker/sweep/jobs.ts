@@ -87,9 +87,10 @@ export async function runJobs<Result extends FaultResult>(
       const result = jobSignal.aborted ? null : await execute(fault, jobSignal)
       if (result === null || jobSignal.aborted) return
       const hasFailed = result.outcome === 'failed'
-      const isSuspect = isIsolated
-        ? hasFailed && !result.isProven && load.overloadCount > overloadCount
-        : hasFailed || (result.outcome !== 'passed' && result.scenarios.length > 0)
+      // Overload can also make a scenario miss its point, which leaves the fault untested.
+      const isDoubtful = hasFailed || (result.outcome !== 'passed' && result.scenarios.length > 0)
+      const mayBeOverload = !result.isProven && load.overloadCount > overloadCount
+      const isSuspect = isDoubtful && (!isIsolated || mayBeOverload)
       if (!isConcurrent || !isSuspect) return accept(fault, result)
       suspects.set(fault, result)
       if (hasFailed) warn(`${fault.name} failed beside other faults, and will run again alone.`)

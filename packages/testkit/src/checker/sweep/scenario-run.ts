@@ -84,6 +84,10 @@ export type RunResult =
 export const toError = (thrown: unknown): Error =>
   types.isNativeError(thrown) || thrown instanceof Error ? thrown : new Error(String(thrown))
 
+/** The errors of Jest's `expect` have no name of their own. */
+const isAssertion = (error: Error): boolean =>
+  error.name === 'AssertionError' || 'matcherResult' in error
+
 /** Changes the original error, so that the runner still shows its diff and location. */
 function replaceMessage(error: Error, value: string): Error {
   const { message, stack } = error
@@ -199,7 +203,7 @@ export class ScenarioRun {
       await this.#watch.run(() => this.#options.body(fixtures, this.#controls()))
     } catch (error) {
       const { mayEndTest } = this.#options.fault?.variants[setup.scenario?.variant ?? 0] ?? {}
-      const isCheck = this.#watch.violation !== null || toError(error).name === 'AssertionError'
+      const isCheck = this.#watch.violation !== null || isAssertion(toError(error))
       if (!mayEndTest || isCheck || !channel.progress().isFaultActive)
         throw (this.#bodyError = toError(error))
       return {

@@ -263,6 +263,7 @@ export class Sweep {
       inputPlans,
       scope: this.#scope,
       nodeCount: cluster.nodeIds.length,
+      platform: process.platform,
       deniesCommits: this.#options.commits === false,
       hasKafkaTiming: timing === 'kafka',
       outageMs: this.#options.outageMs,
