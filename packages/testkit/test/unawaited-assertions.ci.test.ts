@@ -5,16 +5,14 @@ import { afterAll, describe, expect, test } from 'vitest'
 import { HostProvider, openProvider } from '../src/runners/cluster-provider.ts'
 import { endLease } from '../src/runners/cluster-tests.ts'
 import { testWith } from '../src/runners/vitest.ts'
-import { watchWarnings } from './support/warnings.ts'
 
 const options = { nodes: 1 }
 
-// vitest and Jest report the error of `endLease` as the test's failure. The rows use different
-// assertions, because each warning is emitted only once.
+// vitest and Jest report the error of `endLease` as the test's failure.
 describe.each([
-  ['this process', openProvider(), 'atLeastOnce'],
-  ['the host process', new HostProvider(), 'exactlyOnce'],
-])('with a cluster in %s', (_, provider, kind) => {
+  ['this process', openProvider()],
+  ['the host process', new HostProvider()],
+])('with a cluster in %s', (_, provider) => {
   afterAll(() => provider.close())
 
   async function begin() {
@@ -26,22 +24,18 @@ describe.each([
     const { assert, end } = await begin()
     void assert.atLeastOnce(['a'], ['b'], { timeoutMs: 20 })
     await expect(end()).rejects.toThrow(
-      /assert.atLeastOnce was not awaited, in .*unawaited-assertions.ci.test.ts.*is violated/s,
+      /assert.atLeastOnce was not awaited, in .*unawaited-assertions.ci.test.ts/,
     )
   })
 
-  test('one that passes, or that the test has raced, only causes a warning', async () => {
+  test('so does one that passes or that the test has raced, but no awaited one', async () => {
     const { assert, end } = await begin()
-    const warnings = watchWarnings()
     await assert.orderedByKey([{ key: 'a' }], [{ key: 'a' }], { key: 'key' })
     await expect(assert.atLeastOnce([], ['a'], { timeoutMs: 0 })).rejects.toThrow('is violated')
-    await Promise.race([assert[kind]([], ['a'], { timeoutMs: 1000 }), Promise.resolve()])
-    void assert[kind](['a'], ['a'])
-    await end()
-    expect(warnings()).toEqual([
-      expect.stringMatching(`^The test ended before assert.${kind} completed`),
-      expect.stringMatching(`^assert.${kind} was not awaited.*It passed`),
-    ])
+    await Promise.race([assert.atLeastOnce([], ['a'], { timeoutMs: 1000 }), Promise.resolve()])
+    void assert.exactlyOnce(['a'], ['a'])
+    const error = await end().then(() => '', String)
+    expect(error.match(/\w+(?= was not awaited)/g)).toEqual(['atLeastOnce', 'exactlyOnce'])
   })
 })
 

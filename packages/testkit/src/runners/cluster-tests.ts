@@ -163,7 +163,7 @@ async function endAndWarn(lease: Lease, hasFailed: boolean): Promise<void> {
 
 /** Describes what makes a passed test prove nothing. Each mistake is reported only once. */
 export const findMistakes = async (lease: Lease, hasFailed: boolean): Promise<string[]> => [
-  ...(await lease.assertions.end(hasFailed)),
+  ...lease.assertions.end(hasFailed),
   ...(await lease.takeUnfiredFaults()),
 ]
 

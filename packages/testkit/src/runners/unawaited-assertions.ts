@@ -1,11 +1,5 @@
 /** Finds the `cluster.assert` calls that a test does not wait for, and whose result it ignores. */
-import { waitAtMost } from '@trimaran/common'
 import type { ClusterAssertions } from '../cluster/fault-api.ts'
-import { realClock } from '../support/real-clock.ts'
-import { warn } from '../support/warnings.ts'
-
-/** How long after the end of a test a forgotten assertion may take to pass. */
-const graceMs = 2000
 
 /** `await` calls `then` on a subclass, but not on a native promise. */
 class ObservedPromise extends Promise<void> {
@@ -18,9 +12,9 @@ class ObservedPromise extends Promise<void> {
     return super.then(...handlers) as Promise<A | B>
   }
 
-  /** Resolves with the error's text, or null. This also prevents an unhandled rejection. */
-  failure(): Promise<string | null> {
-    return super.then(() => null, String)
+  /** Prevents an unhandled rejection, without counting as an observer. */
+  ignoreRejection(): void {
+    void super.then(null, () => {})
   }
 }
 
@@ -46,15 +40,15 @@ export class UnawaitedAssertions {
     return Object.fromEntries(entries) as ClusterAssertions
   }
 
-  /**
-   * Call this at the end of the test, while the cluster still runs. Resolves with a report for each
-   * forgotten assertion that has not passed. A test that has failed does not wait for them.
-   */
-  async end(hasFailed: boolean): Promise<string[]> {
+  /** Call this at the end of the test. A test that has failed may have abandoned an assertion. */
+  end(hasFailed: boolean): string[] {
     this.#hasEnded = true
-    const calls = this.#calls.splice(0).filter(({ isPending }) => !(hasFailed && isPending))
-    const reports = await Promise.all(calls.map(findProblem))
-    return reports.filter(report => report !== null)
+    return this.#calls
+      .splice(0)
+      .filter(({ isPending, result }) => (isPending ? !hasFailed : !result.isObserved))
+      .map(
+        ({ method, location }) => `${method} was not awaited, in ${location}. Put await before it.`,
+      )
   }
 
   #track(name: string, caller: Assertion, running: Promise<void>): Promise<void> {
@@ -66,7 +60,7 @@ export class UnawaitedAssertions {
       running
         .finally(() => (call.isPending = false))
         .then(resolve, (error: unknown) => {
-          void result.failure()
+          result.ignoreRejection()
           reject(error)
         })
     })
@@ -74,18 +68,4 @@ export class UnawaitedAssertions {
     this.#calls.push(call)
     return result
   }
-}
-
-async function findProblem({ method, location, result, isPending }: Call): Promise<string | null> {
-  if (result.isObserved) {
-    if (isPending)
-      warn(`The test ended before ${method} completed, in ${location}. Its result is ignored.`)
-    return null
-  }
-  const failure = await waitAtMost(realClock, graceMs, result.failure())
-  const mistake = `${method} was not awaited, in ${location}. Put await before the call.`
-  if (failure === undefined) return `${mistake} It had not passed ${graceMs} ms after the test.`
-  if (failure !== null) return `${mistake} It failed:\n\n${failure}`
-  warn(`${mistake} It passed.`)
-  return null
 }

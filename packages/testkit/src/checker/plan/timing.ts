@@ -43,7 +43,7 @@ const deferredWorkMs = 6000
 const deferredDelayMsMin = 100
 
 /** The time for which an application that has committed all input must be idle. */
-export function lossTimeoutMs(baseline: Baseline | undefined): number {
+function lossTimeoutMs(baseline: Baseline | undefined): number {
   const { outputDelayMs = 0, writesAfterCommit = false } = baseline ?? {}
   const defersWork = writesAfterCommit || outputDelayMs >= deferredDelayMsMin
   return 4000 + (defersWork ? deferredWorkMs + 3 * outputDelayMs : 0)

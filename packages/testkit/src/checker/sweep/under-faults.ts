@@ -62,7 +62,7 @@ export interface FaultTest {
 }
 
 /** Each scenario has its own timeout, and their number is unknown when a test is registered. */
-export const runnerTimeoutMs = 24 * 3_600_000
+const runnerTimeoutMs = 24 * 3_600_000
 
 /** A dot matches any character, and needs no escaping in any shell. */
 const toPattern = (text: string): string => text.replaceAll(/[^\w ,:'-]/g, '.')
