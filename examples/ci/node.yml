@@ -1,5 +1,6 @@
 # Copy this to .github/workflows/ in a project whose tests use test.underFaults.
 # A pull request runs the quick profile. The main branch runs the complete sweep in three shards.
+# Give a test that has fewer than three faults the option { shard: '1/1' }.
 name: Fault tests
 
 on:

@@ -2,7 +2,6 @@ import { Buffer } from 'node:buffer'
 import type { Socket } from 'node:net'
 
 const headerBytes = 4
-const messageBytesMax = 1024 * 1024 * 1024
 
 /** Writes a frame: a four-byte length prefix and the message. */
 export function writeFrame(socket: Socket, message: Uint8Array): void {
@@ -15,41 +14,29 @@ export function writeFrame(socket: Socket, message: Uint8Array): void {
 }
 
 /**
- * Splits a byte stream into length-prefixed messages, for the connection between a test worker and
- * the process that hosts the clusters. Unlike the Kafka frame reader, it takes a size limit per
- * message, because the host must reject large messages before authentication.
+ * Passes on each message, and closes the socket if one is too long or `onMessage` throws. The limit
+ * applies per message, because the host must reject large ones before authentication.
  */
-export class FrameReader {
-  #chunks: Buffer[] = []
-  #bytes = 0
-
-  push(chunk: Buffer): void {
-    this.#chunks.push(chunk)
-    this.#bytes += chunk.length
-  }
-
-  /**
-   * Returns null if the next message is not complete yet. Throws if it is longer than `maxBytes`.
-   */
-  next(maxBytes: number = messageBytesMax): Buffer | null {
-    if (this.#bytes < headerBytes) return null
-    const messageBytes = this.#first(headerBytes).readUInt32BE()
-    if (messageBytes > maxBytes)
-      throw new RangeError(`a message of ${messageBytes} bytes is too long`)
-    const frameBytes = headerBytes + messageBytes
-    if (this.#bytes < frameBytes) return null
-    const first = this.#first(frameBytes)
-    this.#chunks[0] = first.subarray(frameBytes)
-    this.#bytes -= frameBytes
-    return first.subarray(headerBytes, frameBytes)
-  }
-
-  /** Returns the first chunk, after concatenating all chunks if it is shorter than `bytes`. */
-  #first(bytes: number): Buffer {
-    const [first] = this.#chunks
-    if (first !== undefined && first.length >= bytes) return first
-    const all = Buffer.concat(this.#chunks)
-    this.#chunks = [all]
-    return all
-  }
+export function readFrames(
+  socket: Socket,
+  onMessage: (message: Buffer) => void,
+  bytesMax = (): number => Infinity,
+): void {
+  let messageBytes: number | null = null
+  socket.on('readable', () => {
+    try {
+      for (;;) {
+        const wantedBytes = messageBytes ?? headerBytes
+        const bytes = socket.read(wantedBytes) as Buffer | null
+        // At the end of the stream, `read` returns an incomplete part.
+        if (bytes?.length !== wantedBytes) return
+        if (messageBytes !== null) onMessage(bytes)
+        messageBytes = messageBytes === null ? bytes.readUInt32BE() : null
+        if (messageBytes === 0 || (messageBytes ?? 0) > bytesMax())
+          throw new RangeError(`a message cannot have ${messageBytes} bytes`)
+      }
+    } catch (error) {
+      socket.destroy(error as Error)
+    }
+  })
 }

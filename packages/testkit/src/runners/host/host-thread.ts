@@ -4,7 +4,7 @@
  */
 import { createConnection } from 'node:net'
 import { type MessagePort, workerData } from 'node:worker_threads'
-import { FrameReader, writeFrame } from './frames.ts'
+import { readFrames, writeFrame } from './frames.ts'
 
 export interface ThreadData {
   readonly path: string
@@ -22,13 +22,9 @@ const forward = (message: Uint8Array | null): void => {
   Atomics.notify(signal, 0)
 }
 
-const reader = new FrameReader()
 const socket = createConnection(path)
 writeFrame(socket, Buffer.from(secret))
-socket.on('data', chunk => {
-  reader.push(chunk as Buffer)
-  for (let message = reader.next(); message !== null; message = reader.next()) forward(message)
-})
+readFrames(socket, forward)
 socket.on('error', () => {
   // The `close` event follows and reports the disconnect.
 })

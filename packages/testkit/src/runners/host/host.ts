@@ -11,7 +11,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { removePathSync } from '@trimaran/runtime/platform/busy-files'
 import type { StartClusterOptions } from '../../index.ts'
-import { FrameReader, writeFrame } from './frames.ts'
+import { readFrames, writeFrame } from './frames.ts'
 import { ClusterGuard } from '../cluster-guard.ts'
 import type { LocalCluster } from '../../local-cluster.ts'
 import {
@@ -67,7 +67,6 @@ interface LeasedCluster {
 class WorkerConnection {
   readonly #socket: Socket
   readonly #pool: ClusterPool
-  readonly #reader = new FrameReader()
   readonly #secret: Buffer
   readonly #clusters = new Map<number, LeasedCluster>()
   #lastCluster = 0
@@ -78,15 +77,8 @@ class WorkerConnection {
     this.#socket = socket
     this.#pool = pool
     this.#secret = Buffer.from(secret)
-    socket.on('data', chunk => {
-      this.#reader.push(chunk as Buffer)
-      try {
-        while (this.#readMessage());
-      } catch {
-        // Malformed message or failed authentication.
-        socket.destroy()
-      }
-    })
+    const bytesMax = (): number => (this.#isAuthenticated ? Infinity : this.#secret.length)
+    readFrames(socket, message => this.#onMessage(message), bytesMax)
     socket.on('error', () => {
       // The `close` event follows.
     })
@@ -96,20 +88,13 @@ class WorkerConnection {
     })
   }
 
-  /**
-   * Handles one buffered message, and returns false if there is none. Before authentication,
-   * messages longer than the secret are rejected.
-   */
-  #readMessage(): boolean {
-    const message = this.#reader.next(this.#isAuthenticated ? undefined : this.#secret.length)
-    if (message === null) return false
+  #onMessage(message: Buffer): void {
     if (this.#isAuthenticated) void this.#respond(deserializeMessage<HostRequest>(message))
     else {
       this.#isAuthenticated =
         message.length === this.#secret.length && timingSafeEqual(message, this.#secret)
       if (!this.#isAuthenticated) throw new Error('invalid host secret')
     }
-    return true
   }
 
   async #respond({ id, cluster, method, args }: HostRequest): Promise<void> {
