@@ -81,13 +81,14 @@ async function runSweep(
     onReport: report => screen.printReport(report),
   })
   onInterrupt(() => interrupt.abort())
-  screen.start(spec.name, sweep.testCount)
+  const { running, omission } = sweep.selection
+  screen.start(spec.name, running.length + 1)
   const reports = await sweep.run().finally(() => screen.stop())
   const verdict = interrupt.signal.aborted
     ? interruptedVerdict
     : verdictOf(reports, spec.options, only.length > 0)
   screen.printSummary(reports, verdict.text)
-  if (sweep.omission !== null) screen.print(sweep.omission)
+  if (omission !== null) screen.print(omission)
   if (verdict.exitCode === exitCodes.done) screen.printSuggestion(sweep.suggestedFaults)
   if (junit !== undefined) writeFileSync(junit, formatJunit(spec.name, reports))
   // An abandoned scenario may still be waiting for its timeout.

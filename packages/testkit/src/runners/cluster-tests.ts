@@ -65,15 +65,11 @@ export function clusterTests(
   afterAll(() => provider.close())
   const testWith = (options: StartClusterOptions): WithFaults<ClusterTest> => {
     provider.setUpcomingOptions(options)
+    const acquire = (): Promise<Lease> => provider.acquire(options)
     const withCluster =
       (run: Run): RunWithCluster =>
-      (name, body, timeoutMs) => {
-        run(
-          name,
-          () => runWith({ provider, options, testTimeoutMs: timeoutMs ?? defaultTestMs }, body),
-          timeoutMs,
-        )
-      }
+      (name, body, timeoutMs) =>
+        void run(name, () => runWith(acquire, timeoutMs ?? defaultTestMs, body), timeoutMs)
     return Object.assign(withCluster(test), {
       only: withCluster(test.only),
       skip: withCluster(test.skip),
@@ -88,10 +84,12 @@ export function clusterTests(
   return { test: testWith({}), testWith }
 }
 
-/** Implements `test.underFaults` for a runner that cannot skip a test once it has started. */
+type FaultBody = (fixtures: Fixtures & { readonly skip?: (reason: string) => void }) => unknown
+
+/** Implements `test.underFaults`. Only some runners can `skip` a test once it has started. */
 export const underFaultsFor =
   (
-    test: RunWithCluster,
+    test: (name: string, body: FaultBody, timeoutMs: number) => void,
     provider: ClusterProvider,
     options: StartClusterOptions,
     rerun: (pattern: string) => string,
@@ -99,7 +97,7 @@ export const underFaultsFor =
   (...args) => {
     const tests = faultTests(args, options, rerun, furtherClusters(provider, options))
     for (const { name, run, timeoutMs } of tests)
-      test(name, ({ cluster }) => run(cluster), timeoutMs)
+      test(name, ({ cluster, skip }) => run(cluster, skip), timeoutMs)
   }
 
 /** Supplies the clusters of concurrent faults, unless a test can have only one. */
@@ -131,20 +129,14 @@ export function lendClusters(
   }
 }
 
-interface LeaseRequest {
-  readonly provider: ClusterProvider
-  readonly options: StartClusterOptions
-  /** The test's timeout. */
-  readonly testTimeoutMs: number
-}
-
 /** Runs a test function with a cluster, and releases the cluster whether or not the test passes. */
 async function runWith(
-  { provider, options, testTimeoutMs }: LeaseRequest,
+  acquire: () => Promise<Lease>,
+  testTimeoutMs: number,
   body: (fixtures: Fixtures) => unknown,
 ): Promise<void> {
   const requestedMs = performance.now()
-  const lease = await provider.acquire(options)
+  const lease = await acquire()
   try {
     const waitMs = waitTimeoutFor(testTimeoutMs) - Math.round(performance.now() - requestedMs)
     await body({ cluster: lease.begin(Math.max(0, waitMs)) })

@@ -12,9 +12,8 @@ import {
   openProvider,
   waitTimeoutFor,
 } from './cluster-provider.ts'
-import { endLease, type Fixtures, furtherClusters, loadTimeoutMs } from './cluster-tests.ts'
-import type { UnderFaults, WithFaults } from '../checker/sweep/under-faults.ts'
-import { faultTests } from '../assertions.lazy.ts'
+import { endLease, type Fixtures, loadTimeoutMs, underFaultsFor } from './cluster-tests.ts'
+import type { WithFaults } from '../checker/sweep/under-faults.ts'
 
 export { expect }
 export type { Fixtures } from './cluster-tests.ts'
@@ -63,20 +62,9 @@ export const testWith = (options: StartClusterOptions): WithFaults<TestAPI<Fixtu
       await use((await clusterLease()).begin(waitTimeoutFor(task.timeout)))
     },
   })
-  return withFaults(extended, options)
-}
-
-function withFaults(
-  define: TestAPI<Fixtures>,
-  options: StartClusterOptions,
-): WithFaults<TestAPI<Fixtures>> {
-  const underFaults: UnderFaults = (...args) => {
-    const rerun = (pattern: string): string => `npx vitest run -t ${pattern}`
-    const tests = faultTests(args, options, rerun, furtherClusters(provider, options))
-    for (const { name, run, timeoutMs } of tests)
-      define(name, ({ cluster, skip }) => run(cluster, skip), timeoutMs)
-  }
-  return Object.assign(define, { underFaults })
+  const rerun = (pattern: string): string => `npx vitest run -t ${pattern}`
+  const underFaults = underFaultsFor(extended, provider, options, rerun)
+  return Object.assign(extended, { underFaults })
 }
 
 /** vitest's `test` with a cluster fixture: `test('…', async ({ cluster }) => …)`. */

@@ -91,7 +91,7 @@ function checkScenarioName(name: string): void {
 export class SpecSweep {
   readonly #spec: Spec
   readonly #options: SweepOptions
-  readonly #selection: Selection
+  readonly selection: Selection
   readonly #sweep: Sweep
   readonly #pool = new ClusterPool()
   readonly #withCluster = lendClusters(
@@ -112,19 +112,15 @@ export class SpecSweep {
     const given = { ...spec.options, scenarios, profile, shard, repeat: true }
     const problem = findEmptySelection(given, { only, runsAll })
     if (problem !== null) throw new UsageError(`Nothing to test: ${problem}.`)
-    this.#selection = selectFaults(given, { only, runsAll })
+    this.selection = selectFaults(given, { only, runsAll })
     this.#sweep = new Sweep({
       title: spec.name,
       spec,
       inputPlans,
       options: given,
-      selection: this.#selection,
+      selection: this.selection,
       body: (fixtures, controls) => runScenario(spec, fixtures, controls, options.command),
     })
-  }
-
-  get testCount(): number {
-    return this.#selection.running.length + 1
   }
 
   /** The opt-in faults to suggest, if the command line has not selected any faults. */
@@ -132,18 +128,13 @@ export class SpecSweep {
     const { only, scenarios, runsAll, profile } = this.#options
     return runsAll || profile === 'quick' || only.length + scenarios.length > 0
       ? []
-      : this.#selection.further.map(({ name }) => name)
-  }
-
-  /** Says which faults the profile leaves out, or is null. */
-  get omission(): string | null {
-    return this.#selection.omission
+      : this.selection.further.map(({ name }) => name)
   }
 
   /** Resolves with a report for every test, including those that did not run. */
   async run(): Promise<TestReport[]> {
     const { bail, jobs, onReport } = this.#options
-    const { running } = this.#selection
+    const { running } = this.selection
     const stopped = new AbortController()
     const signal = AbortSignal.any([this.#options.signal, stopped.signal])
     let message = 'The run was interrupted.'
