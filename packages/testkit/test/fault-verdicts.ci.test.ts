@@ -42,6 +42,17 @@ test('effects that may be left from the previous run cause a warning', async () 
   expect(warning.mock.calls.join()).toContain('left from the previous run')
 })
 
+test("a test's own assertion proves a failure, unlike another error", async () => {
+  const resultOf = body => testsOf(body)[1].execute(cluster)
+  const failing = check => async fixtures => {
+    await invoicing(own => startService(own, relaying))(fixtures)
+    if (fixtures.fault !== null) check()
+  }
+  expect(await resultOf(failing(() => expect(1).toBe(2)))).toMatchObject({ isProven: true })
+  await cluster.reset()
+  expect(await resultOf(failing(() => JSON.parse('')))).toMatchObject({ isProven: false })
+})
+
 test('a function that counts its assertions is called once', async () => {
   expect.assertions(1)
   await testsOf(({ fault }) => expect(fault).toBeNull())[0].execute(cluster)

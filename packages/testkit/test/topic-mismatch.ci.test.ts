@@ -60,6 +60,20 @@ describe.concurrent('a wrong topic name', { timeout: 60_000 }, () => {
     await expect(relay(names)({ cluster })).resolves.toBeUndefined()
   })
 
+  test('is not assumed for an empty topic if the test checks effects', async ({ expect }) => {
+    await using cluster = await startCluster({ nodes: 1 })
+    cluster.waitMs = 30_000
+    await cluster.createTopic({ name: 'invoice' })
+    await cluster.createTopic({ name: 'orders', records: orders })
+    cluster.requests.record()
+    const stop = await startService(cluster, relaying)
+    await cluster.assert.atLeastOnce('invoices', orders)
+    const error = await cluster.assert.atLeastOnce([], [1], { timeoutMs: 0 }).catch(String)
+    await stop()
+    expect(error).toContain('has committed all its input')
+    expect(error).not.toContain('Check the topic names')
+  })
+
   test('is not assumed before a slow application has started', async ({ expect }) => {
     await using cluster = await startCluster({ nodes: 1 })
     cluster.waitMs = 30_000

@@ -230,7 +230,7 @@ export interface ScenarioCalls {
   /** Waits, and then closes the unused connections, as `connections.max.idle.ms` does. */
   closeIdleConnections(idleMs: number): Promise<void>
   observe(): Observation
-  findTopicMismatch(output: string | null): TopicMismatch | null
+  findTopicMismatch(outputs: readonly string[] | null): TopicMismatch | null
   end(): void
 }
 

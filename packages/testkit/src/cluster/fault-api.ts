@@ -141,8 +141,8 @@ export interface Faults {
    */
   verify(options?: { readonly allowStopped?: boolean }): Promise<void>
   /**
-   * Rejects if a fault from `inject`, `failNext`, `holdNext` or `cutOff` has not fired, unless it
-   * is optional. The fixtures check this after each test.
+   * Rejects if a fault from `inject`, `failNext`, `holdNext` or `cutOff` has not fired in time,
+   * unless it is optional. The fixtures check this after each test.
    */
   verifyFired(): Promise<void>
 }

@@ -10,7 +10,7 @@ export const findTopicMismatch = (
   cluster: TestCluster,
   output: Output | null,
 ): Promise<TopicMismatch | null> =>
-  channelOf(cluster).call('findTopicMismatch', typeof output === 'string' ? output : null)
+  channelOf(cluster).call('findTopicMismatch', typeof output === 'string' ? [output] : output && [])
 
 /** Call the result while output is missing. It resolves with true once a typo explains that. */
 export function watchForTypo(cluster: TestCluster, output: Output): () => Promise<boolean> {

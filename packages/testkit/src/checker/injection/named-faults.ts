@@ -91,7 +91,7 @@ export class NamedFaults implements Faults {
   async call(name: keyof ScenarioCalls, ...args: unknown[]): Promise<unknown> {
     if (name === 'begin') return void this.#begin(args[0] as Setup)
     if (name === 'findTopicMismatch')
-      return findTopicMismatch(this.#parts, args[0] as string | null)
+      return findTopicMismatch(this.#parts, args[0] as string[] | null)
     if (name === 'end') return this.#host?.end()
     const host = this.#currentHost()
     return (host[name] as (...args: unknown[]) => unknown).apply(host, args)

@@ -11,8 +11,11 @@ const stemOf = (name: string): string =>
 const isTypo = (a: string, b: string): boolean =>
   normalizeKey(a) === normalizeKey(b) || (stemOf(a) !== stemOf(b) && differsByOneTypo(a, b))
 
-/** Without an `output` topic, any empty topic may be the one that the test expects records in. */
-export function findTopicMismatch(parts: Internals, output: string | null): TopicMismatch | null {
+/** `outputs` are the topics in which the test expects records. If unknown, any empty one may be. */
+export function findTopicMismatch(
+  parts: Internals,
+  outputs: readonly string[] | null,
+): TopicMismatch | null {
   const { admin, groups, requestFaults } = parts
   const { log } = requestFaults.enable()
   const namedIn = (api: string): Set<string> =>
@@ -26,10 +29,8 @@ export function findTopicMismatch(parts: Internals, output: string | null): Topi
   const unused = [...topics.keys()].filter(
     name => name[0] !== '_' && !read.has(name) && !written.has(name),
   )
-  const unread = unused.filter(name => name !== output && hasRecords(name))
-  const empty = (output === null ? unused : [output]).filter(
-    name => !hasRecords(name) && !written.has(name),
-  )
+  const unread = unused.filter(name => !outputs?.includes(name) && hasRecords(name))
+  const empty = (outputs ?? unused).filter(name => !hasRecords(name) && !written.has(name))
   // Until the application starts, the test's own input looks like its output.
   const hasStarted = log.length > 0 || read.size > 0
   const cases = [
@@ -43,7 +44,7 @@ export function findTopicMismatch(parts: Internals, output: string | null): Topi
   const all = cases.flatMap(([names, lack, others, use]) =>
     names.flatMap(name =>
       others
-        .filter(other => other !== output)
+        .filter(other => !outputs?.includes(other))
         .map(other => ({
           text: `Check the topic names: ${use} \`${other}\`; nobody ${lack} \`${name}\`.`,
           isTypo: hasStarted && isTypo(name, other),

@@ -352,13 +352,14 @@ export class ScenarioRun {
       ...this.#dependencies.describe(),
       this.#options.rerunAdvice,
     ]
+    const isOwnCheck = thrown === this.#bodyError && violation === null && isAssertion(thrown)
     return {
       outcome: 'failed',
       error: replaceMessage(error, paragraphs.join('\n\n')),
       violation,
       hasDiscounted: this.#watch.isDiscounting,
       hasFired,
-      isProven: this.#watch.isProven && !this.#watch.hasStalled,
+      isProven: isOwnCheck ? !this.#hasTimedOut : this.#watch.isProven && !this.#watch.hasStalled,
       isSetupFailure: name === 'ClusterError' && services.length === 0,
       hasTimedOut: this.#hasTimedOut,
       hasMisspelledTopic: mismatch?.isTypo === true,

@@ -16,7 +16,7 @@ export interface Verdict {
   /** If the outcome is `passed`, it is empty or only a remark. */
   readonly message: string
   readonly error?: Error
-  /** True for duplicates, reordering and a loss of committed input, but not for a timeout. */
+  /** True for a violation or a failed assertion of the test's own, but not for a timeout. */
   readonly isProven?: boolean
   /** The faults or scenarios that a test must exclude to accept what is untested. */
   readonly exclusions?: readonly string[]
@@ -70,7 +70,9 @@ export function judge(
     return missed(
       commitsLate && needsCommit(fault)
         ? `The fault ${fault.name} never fired, because the test ended before the application committed. Raise the timeoutMs of its checks.`
-        : result.message,
+        : planned.lastWrite === undefined
+          ? result.message
+          : `${result.message} A key's last write is recognized by its value or by the number of writes, so one of them must be the same in every run.`,
     )
   const { missReason, remark, doubts } = result
   if (doubts.length > 0) return { ...untested(doubts.join('\n'), exclusions), scenario }
