@@ -11,6 +11,7 @@ const relay =
     output = 'invoices',
     reads = 'orders',
     first = '',
+    delayMs = 5000,
     timeoutMs = undefined,
   }) =>
   async ({ cluster }) => {
@@ -19,7 +20,7 @@ const relay =
     const start = async (topic: string, groupId: string) =>
       stops.push(await startService(cluster, relaying, { topic, groupId }))
     await start(first || reads, 'first')
-    const starting = first && sleep(5000).then(() => start(reads, 'second'))
+    const starting = first && sleep(delayMs).then(() => start(reads, 'second'))
     try {
       await cluster.assert.atLeastOnce(output, orders, { timeoutMs })
     } finally {
@@ -31,6 +32,7 @@ const relay =
 describe.concurrent('a wrong topic name', { timeout: 60_000 }, () => {
   test.for([
     [{ input: 'ordres' }, 'the application reads `orders`; nobody read `ordres`'],
+    [{ input: 'purchases' }, 'the application reads `orders`; nobody read `purchases`'],
     [{ output: 'invoice' }, 'the application writes to `invoices`; nobody wrote to `invoice`'],
   ] as const)('in %j fails early, and blocks the faults', async ([names, text], { expect }) => {
     await using cluster = await startCluster({ nodes: 1 })
@@ -58,6 +60,13 @@ describe.concurrent('a wrong topic name', { timeout: 60_000 }, () => {
     await using cluster = await startCluster({ nodes: 1 })
     cluster.waitMs = 30_000
     await expect(relay(names)({ cluster })).resolves.toBeUndefined()
+  })
+
+  test('is not assumed in a sweep if the assertion has a timeout', async ({ expect }) => {
+    await using cluster = await startCluster({ nodes: 1 })
+    const body = relay({ first: 'settings', delayMs: 8000, timeoutMs: 30_000 })
+    const [baseline] = faultTests(['a', { timeoutMs: 50_000, repeat: true }, body], {}, String)
+    expect((await baseline.execute(cluster)).outcome).toBe('passed')
   })
 
   test('is not assumed for an empty topic if the test checks effects', async ({ expect }) => {

@@ -44,8 +44,9 @@ export function verdictOf(
   if (untested === '') return { exitCode: exitCodes.done, text: 'Passed.' }
   const exclusions = reports.flatMap(each => each.exclusions ?? [])
   const advice = exclusions.length > 0 ? ` ${describeExclusions(exclusions, options, 'spec')}` : ''
+  const override = hasFaultFlag ? ' --fault runs a fault even if the spec excludes it.' : ''
   return {
     exitCode: untestedExitCode,
-    text: `Untested: ${untested}. Each result above says what to change.${advice}`,
+    text: `Untested: ${untested}. Each result above says what to change.${override}${advice}`,
   }
 }

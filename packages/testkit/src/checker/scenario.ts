@@ -23,6 +23,8 @@ export interface TopicMismatch {
   readonly text: string
   /** Otherwise it may be no mistake, because a slower client may still get to the topic. */
   readonly isTypo: boolean
+  /** True if nobody reads the test's input, while the application consumes only empty topics. */
+  readonly isIdle: boolean
 }
 
 /** The application's use of the cluster. Resources are in the order of their first use. */

@@ -14,7 +14,7 @@ import { type Comparison, Guarantee } from './guarantees.ts'
 import { explainMissingOutput } from './missing-output.ts'
 import { currentWatch } from './output-watch.ts'
 import { readTopic } from './read-topic.ts'
-import { watchForTypo } from './topic-mismatch.ts'
+import { watchForWrongTopic } from './topic-mismatch.ts'
 import type { ClusterAssertions, OrderOptions, Output } from '../../cluster/fault-api.ts'
 
 interface Assertion {
@@ -110,7 +110,7 @@ async function check(
   let result = await compare()
   await watch?.onFirstRead(output, result.problems.length === 0)
   const idleTimer = watch?.startIdleTimer()
-  const hasTypo = watchForTypo(cluster, output)
+  const hasWrongTopic = watchForWrongTopic(cluster, output, watch !== undefined)
   let intervalMs = pollIntervalMs.first
   let isLost = false
   let isIdle = false
@@ -121,7 +121,7 @@ async function check(
       isIdle = idleTimer?.hasExpired() === true
       // An explicit timeout states how late the output may be.
       isLost =
-        options.timeoutMs === undefined && (isIdle || (!watch?.hasFault && (await hasTypo())))
+        options.timeoutMs === undefined && (isIdle || (!watch?.hasFault && (await hasWrongTopic())))
       await sleepFor(realClock, Math.min(intervalMs, leftMs()))
       intervalMs = Math.min(intervalMs * 1.2, pollIntervalMs.max)
       try {

@@ -30,7 +30,7 @@ export async function explainMissingOutput(
 ): Promise<string[]> {
   const hasFired = (cluster.faults.status()?.state ?? 'armed') !== 'armed'
   const mismatch = hasFired ? undefined : await findTopicMismatch(cluster, output)
-  if (mismatch?.isTypo)
+  if (mismatch?.isTypo || mismatch?.isIdle)
     return [`${mismatch.text} If it uses both, set the assertion's timeoutMs to wait for longer.`]
   const lines = cluster
     .groupIds()

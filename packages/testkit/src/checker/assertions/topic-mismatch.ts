@@ -3,8 +3,8 @@ import type { TestCluster } from '../../cluster/test-cluster.ts'
 import { realClock } from '../../support/real-clock.ts'
 import { channelOf, type TopicMismatch } from '../scenario.ts'
 
-/** The time for an application that uses both of two similar topics to get to the second. */
-const graceMs = 3000
+/** The times for an application that uses both topics to get to the second. */
+const graceMs = { typo: 3000, idle: 7000 }
 
 export const findTopicMismatch = (
   cluster: TestCluster,
@@ -12,12 +12,20 @@ export const findTopicMismatch = (
 ): Promise<TopicMismatch | null> =>
   channelOf(cluster).call('findTopicMismatch', typeof output === 'string' ? [output] : output && [])
 
-/** Call the result while output is missing. It resolves with true once a typo explains that. */
-export function watchForTypo(cluster: TestCluster, output: Output): () => Promise<boolean> {
+/**
+ * Call the result while output is missing. It resolves with true once a wrong name explains that.
+ * Only a sweep relies on idleness, because a plain test may start its consumers at any time.
+ */
+export function watchForWrongTopic(
+  cluster: TestCluster,
+  output: Output,
+  isSweep: boolean,
+): () => Promise<boolean> {
   let sinceMs = Infinity
   return async () => {
-    const mismatch = await findTopicMismatch(cluster, output)
-    sinceMs = mismatch?.isTypo ? Math.min(sinceMs, realClock.monotonicMs()) : Infinity
-    return realClock.monotonicMs() > sinceMs + graceMs
+    const { isTypo, isIdle } = (await findTopicMismatch(cluster, output)) ?? {}
+    const nowMs = realClock.monotonicMs()
+    sinceMs = isTypo || (isSweep && isIdle) ? Math.min(sinceMs, nowMs) : Infinity
+    return nowMs > sinceMs + (isTypo ? graceMs.typo : graceMs.idle)
   }
 }

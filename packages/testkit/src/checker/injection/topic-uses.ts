@@ -33,6 +33,7 @@ export function findTopicMismatch(
   const empty = (outputs ?? unused).filter(name => !hasRecords(name) && !written.has(name))
   // Until the application starts, the test's own input looks like its output.
   const hasStarted = log.length > 0 || read.size > 0
+  const readsNothing = ![...read].some(hasRecords)
   const cases = [
     [unread, 'read', [...read].filter(name => !hasRecords(name)), 'the application reads'],
     [unread, 'read', missing, 'the application requests the missing topic'],
@@ -48,6 +49,7 @@ export function findTopicMismatch(
         .map(other => ({
           text: `Check the topic names: ${use} \`${other}\`; nobody ${lack} \`${name}\`.`,
           isTypo: hasStarted && isTypo(name, other),
+          isIdle: readsNothing && lack === 'read' && read.has(other),
         })),
     ),
   )

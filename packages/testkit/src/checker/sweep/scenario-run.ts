@@ -66,7 +66,7 @@ export interface RunFailure {
   readonly isSetupFailure: boolean
   readonly isProven: boolean
   readonly hasTimedOut: boolean
-  readonly hasMisspelledTopic: boolean
+  readonly hasWrongTopic: boolean
 }
 
 interface RunSuccess extends Pick<Progress, 'missReason' | 'remark'> {
@@ -324,7 +324,7 @@ export class ScenarioRun {
     const diagnoses = hasWaited && !hasFired ? services.flatMap(each => each.diagnose() ?? []) : []
     const cause = diagnoses[0] ?? thrown
     const mismatch = fault
-      ? undefined
+      ? null
       : await findTopicMismatch(this.#cluster, this.#watch.violatedOutput)
     const isOfCommand = cause.name === 'CommandError' || cause.name === 'HelperError'
     // A command that fails on a missing topic works, but the test does not describe it.
@@ -362,7 +362,7 @@ export class ScenarioRun {
       isProven: isOwnCheck ? !this.#hasTimedOut : this.#watch.isProven && !this.#watch.hasStalled,
       isSetupFailure: name === 'ClusterError' && services.length === 0,
       hasTimedOut: this.#hasTimedOut,
-      hasMisspelledTopic: mismatch?.isTypo === true,
+      hasWrongTopic: mismatch !== null && (mismatch.isTypo || mismatch.isIdle),
     }
   }
 }

@@ -106,6 +106,6 @@ export function findEmptySelection(
   if (selectFaults(options, commandLine).running.length > 0) return null
   const { running, omission } = selectFaults({ ...options, shard: '1/1' }, commandLine)
   if (running.length > 0)
-    return `the shard ${options.shard} is empty. Use no more shards than faults, which number ${running.length}`
+    return `the shard ${options.shard} is empty. Use at most one shard for each fault, of which the test has ${running.length}`
   return `no fault is selected${omission === null ? '' : ' in the quick profile'}`
 }

@@ -177,8 +177,7 @@ export class Sweep {
     if (result.outcome === 'never-fired') return untested(result.message)
     if (result.outcome === 'failed') {
       if (result.hasTimedOut) this.#blocker = 'timed out'
-      if (result.error.name === 'CommandError' || result.hasMisspelledTopic)
-        this.#blocker = 'failed'
+      if (result.error.name === 'CommandError' || result.hasWrongTopic) this.#blocker = 'failed'
       return failed(result.error)
     }
     const { repeat } = this.#options

@@ -123,7 +123,8 @@ export function describeExclusions(
   }
   const added = Map.groupBy(names, name => (name.includes('/') ? 'exceptScenarios' : 'except'))
   const lines = [...added].map(
-    ([key, list]) => `  ${key}: [${[...(options[key] ?? []), ...list].map(quote).join(', ')}]`,
+    ([key, list]) =>
+      `  ${key}: [${[...new Set([...(options[key] ?? []), ...list])].map(quote).join(', ')}]`,
   )
   return `To accept the gap, set this in the ${place}:\n${lines.join('\n')}`
 }
