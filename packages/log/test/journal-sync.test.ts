@@ -1,6 +1,7 @@
 /** The operating system may write back a batch long before its header journal entry. */
 import { expect, test } from 'vitest'
-import { batch, Bench, headersIn } from '@trimaran/test-support/log/fixtures'
+import { encodeBatch } from '@trimaran/protocol'
+import { batch, Bench, headersIn, topicId } from '@trimaran/test-support/log/fixtures'
 
 const batchBytes = batch().length
 
@@ -46,6 +47,24 @@ test.each([
   bench.kill('lose-all')
   expect(stored()).toEqual([[0, 0]])
   expect(strays()).toHaveLength(1)
+})
+
+test("a flip in a compacted segment's first offset is detected after a power loss", async () => {
+  const bench = new Bench()
+  for (const key of 'aaab') {
+    const records = [{ timestampMs: 1000, key: Buffer.from(key), value: Buffer.from('v') }]
+    bench.appendBytes(encodeBatch({ records }), 0)
+  }
+  bench.log.roll()
+  bench.checkpointHighWatermark(4)
+  await bench.log.flush()
+  const pass = bench.log.startCompaction(4, 0, true, { ...bench.config, cleanupCompact: true })
+  while (pass.step());
+  await bench.clock.run(200)
+  expect(headersIn(bench.readAll()).map(each => each.baseOffset)).toEqual([2, 3])
+  bench.disk.flipBit(bench.path(0), 7 * 8 + 1)
+  bench.kill('lose-all')
+  expect(bench.directory.corruptLog(topicId, 0)?.error.message).toContain('header journal')
 })
 
 test('neither a new log nor a busy one syncs its journal before a flush', async () => {

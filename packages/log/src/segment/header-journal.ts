@@ -13,6 +13,7 @@
  */
 import { emptyBytes, type Offset, type ServingDisk } from '@trimaran/common'
 import { type BatchHeader, crc32c, int32At, setInt32, setInt64 } from '@trimaran/protocol'
+import { batchBaseOffset } from '@trimaran/protocol/records'
 import { headerJournalName } from '../directory/file-names.ts'
 import type { EpochStart } from '../leader-epochs.ts'
 import { openTruncatedTo } from './file-pool.ts'
@@ -139,7 +140,10 @@ export class HeaderJournal {
   save(stored?: StoredJournal): void {
     const { content } = this
     this.#fileBytes = 0
-    if (content.length <= entryBytes && !this.#disk.exists(this.#path)) return this.write()
+    // Without any gap, a wrong offset has no room, so the entry need not be durable.
+    const hasGap = content.length > 0 && batchBaseOffset(content, 8) !== this.#baseOffset
+    if (content.length <= entryBytes && !hasGap && !this.#disk.exists(this.#path))
+      return this.write()
     this.#fileBytes = content.length
     // A killed process may not have synced the file.
     if (stored?.isComplete && Buffer.compare(stored.entries, content) === 0) this.#writeCount++
