@@ -11,6 +11,8 @@ export interface ReplicaFaults {
   lossCount(nodeId: NodeId, log: CommittedLog): number
   /** True if the replica's records were corrupted or made unreadable, even if nobody noticed. */
   isDamaged(nodeId: NodeId, log: CommittedLog): boolean
+  /** True if the node is not running, or is shutting down. */
+  isDown(nodeId: NodeId): boolean
 }
 
 /**
@@ -24,6 +26,8 @@ export class LeaderAcks {
   readonly #uncommitted = new Map<CommittedLog, StoredBatch[]>()
   /** The replicas that have stored each batch, with their `lossCount` at that time. */
   readonly #copies = new Map<StoredBatch, Map<NodeId, number>>()
+  /** The replicas that were neither in the ISR nor in an ELR when a partition last had a leader. */
+  readonly #outOfSync = new Map<CommittedLog, NodeId[]>()
 
   constructor(faults: ReplicaFaults) {
     this.#faults = faults
@@ -70,6 +74,13 @@ export class LeaderAcks {
     }
     if (remaining.length > 0) this.#uncommitted.set(log, remaining.reverse())
     else this.#uncommitted.delete(log)
+    const { leader, replicas, isr, elr = [], lastKnownElr = [] } = known
+    const candidates = [...isr, ...elr, ...lastKnownElr]
+    if (replicas.includes(leader))
+      this.#outOfSync.set(
+        log,
+        replicas.filter(id => !candidates.includes(id)),
+      )
   }
 
   /** A `trusted` replica may be down or have lost records since, so it need only have stored it. */
@@ -101,8 +112,11 @@ export class LeaderAcks {
       .filter(([id, count]) => this.#faults.lossCount(id, log) === count)
       .map(([id]) => id)
       .filter(id => !this.#faults.isDamaged(id, log))
-    // A copy that a reassignment has deleted cannot help, but that alone excuses no loss.
-    if (spared.length === copies.length || spared.some(id => replicas.includes(id))) {
+    // A reassignment deletes copies, and no election waits for an out-of-sync replica that is down.
+    // Such a copy cannot help, but that alone excuses no loss.
+    const canHelp = (id: NodeId): boolean =>
+      replicas.includes(id) && !(this.#outOfSync.get(log)?.includes(id) && this.#faults.isDown(id))
+    if (spared.length === copies.length || spared.some(canHelp)) {
       violated(
         'P29',
         `${log.name}@${batch.baseOffset} (epoch ${batch.leaderEpoch}) was acknowledged with ` +

@@ -23,12 +23,18 @@ interface Acknowledged {
   readonly replica: ReplicaView
 }
 
+interface Stall {
+  readonly end: Offset
+  readonly hasEnoughReplicas: boolean
+  readonly sinceMs: number
+}
+
 /** H1 and H2: compares the product's health verdict with what the simulator knows. */
 export class HealthChecker {
   readonly counts = { verdictsInOutages: 0, verdictsAfterLosses: 0 }
   readonly #nodes: readonly SimNode[]
   readonly #oracle: Pick<Oracle, 'logs' | 'views'>
-  readonly #stalls = new Map<CommittedLog, { readonly end: Offset; readonly sinceMs: number }>()
+  readonly #stalls = new Map<CommittedLog, Stall>()
   readonly #acknowledged: Acknowledged[] = []
   #nextCheckMs = 0
 
@@ -58,8 +64,12 @@ export class HealthChecker {
     if (node === undefined || !node.isUp || node.isPaused)
       return `${log.name} has no running leader`
     const replica = this.#oracle.views.get(leader)?.replica(log.topicId, log.partition)
-    if (replica?.leading?.hasEnoughReplicas && replica.logEndOffset <= log.end) return null
-    const stall = earlier?.end === log.end ? earlier : { end: log.end, sinceMs: nowMs }
+    const hasEnoughReplicas = replica?.leading?.hasEnoughReplicas === true
+    if (hasEnoughReplicas && replica.logEndOffset <= log.end) return null
+    // An ISR that has just recovered needs a round trip before it commits its backlog.
+    const hasRecovered = hasEnoughReplicas && earlier?.hasEnoughReplicas === false
+    const sinceMs = earlier?.end === log.end && !hasRecovered ? earlier.sinceMs : nowMs
+    const stall = { end: log.end, hasEnoughReplicas, sinceMs }
     this.#stalls.set(log, stall)
     return nowMs - stall.sinceMs > stallMsMax ? `${log.name} is stalled at offset ${log.end}` : null
   }

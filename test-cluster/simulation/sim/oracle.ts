@@ -65,6 +65,8 @@ export class Oracle {
     isDamaged: (nodeId, { name, mirrors }) =>
       mirrors.get(nodeId)?.isRotten === true ||
       this.#nodes[nodeId - 1]?.disks.replicaFaults.readErrors.has(name.toLowerCase()) === true,
+    isDown: nodeId =>
+      this.#nodes.some(({ id, isUp, isStopping }) => id === nodeId && (!isUp || isStopping)),
   })
   readonly #replicationQuorum = new ReplicationQuorum()
   readonly #healthyFollowers: HealthyFollowers | null
