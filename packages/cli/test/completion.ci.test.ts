@@ -49,12 +49,12 @@ test.each([
   expect(await completed(line)).toBe(words)
 })
 
-test('every command and option is offered', async () => {
+test('every command and visible option is offered', async () => {
   async function check(verb: Command, path: string): Promise<void> {
     const offered = `${await completed(path)} ${await completed(`${path}-`)}`.split(' ')
     const names = [
       ...verb.commands.map(each => each.name()),
-      ...verb.options.map(({ long }) => long),
+      ...verb.options.filter(({ hidden }) => !hidden).map(({ long }) => long),
     ]
     expect(offered).toEqual(expect.arrayContaining(names))
     for (const each of verb.commands) await check(each, `${path}${each.name()} `)
