@@ -3,7 +3,7 @@ import { createServer } from 'node:http'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Kafka } from 'kafkajs'
 import { describe, test } from 'vitest'
-import { orders, startService, stop, sweep } from './support/sweeps.ts'
+import { orders, relaying, startService, stop, sweep } from './support/sweeps.ts'
 
 const records = [...'abababab'].map((key, at) => ({ key, value: String(at) }))
 
@@ -80,6 +80,29 @@ describe.concurrent('underFaults', { timeout: 60_000 }, () => {
       )
     },
   )
+
+  test('does not let the timers of a failed start keep the process alive', async ({ expect }) => {
+    const timers = []
+    const body = async ({ cluster, run }) => {
+      await cluster.createTopic({ name: 'orders', records: orders })
+      const start = async () => {
+        const timer = setInterval(() => {}, 1000)
+        timers.push(timer)
+        const kafka = cluster.connect(Kafka, { retry: { retries: 0 } })
+        const stopService = await startService(cluster, relaying, { kafka })
+        expect(timer.hasRef()).toBe(true)
+        timers.pop()
+        return () => stopService().finally(() => clearInterval(timer))
+      }
+      await run({ start, stop })
+      await cluster.assert.atLeastOnce('invoices', orders)
+    }
+    const scenarios = ['cluster-outage/a rejected connect']
+    const { outcome } = await sweep('cluster-outage', body, { scenarios })
+    const states = new Set(timers.map(timer => timer.hasRef()))
+    timers.forEach(clearInterval)
+    expect([outcome, ...states]).toEqual(['passed', false])
+  })
 
   test.for([{ name: 'AssertionError' }, { matcherResult: {} }])(
     'fails a check that throws %j during a rejected connect',

@@ -4,6 +4,7 @@ import { instanceContext } from '../../cluster/clients/instance-context.ts'
 import type { TestCluster } from '../../cluster/test-cluster.ts'
 import type { Application } from './application.ts'
 import { channelOf, type RestartKind, type ScenarioChannel, type Setup } from '../scenario.ts'
+import { unrefOnFailure } from './failed-start.ts'
 import type { Service } from './supervisor.ts'
 import { SuspendableTimers } from './suspendable-timers.ts'
 
@@ -54,7 +55,7 @@ export class InProcessService implements Service {
         const { id, brokers } = await this.#channel.call('openInstance', false)
         if (this.#isClosed) return undefined
         try {
-          return await this.#startInstance(id, brokers)
+          return await unrefOnFailure(() => this.#startInstance(id, brokers))
         } catch (error) {
           // In production, the process would exit and be restarted until the cluster is back.
           const isOutage = this.#setup.fault === 'cluster-outage' && (!hasFired || isFaultActive)
