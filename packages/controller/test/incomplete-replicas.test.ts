@@ -107,6 +107,19 @@ describe('a partition without a complete, running replica (P29)', () => {
     expect(leaderOf(cluster)).toBe(leader)
   })
 
+  test.each([
+    ['elects a leader that has kept its records', 100, 1],
+    ['waits if the leader is shorter than an incomplete replica', 50, -1],
+  ])('while an out-of-sync replica is down, %s', async (_, logEndOffset, leader) => {
+    const cluster = await clusterWithout([2, 3])
+    cluster.kill(2)
+    cluster.kill(1)
+    await cluster.start(1)
+    await cluster.report(1, { logEndOffset })
+    await cluster.report(3, { logEndOffset: 80 })
+    expect(leaderOf(cluster)).toBe(leader)
+  })
+
   test('prefers the complete replica among equal logs, whatever their order', async () => {
     const cluster = await clusterWithout([2, 3])
     await cluster.reassign('orders', [2, 1, 3])

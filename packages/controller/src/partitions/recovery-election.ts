@@ -115,7 +115,8 @@ function replicasToWaitFor(
     log.isCorrupt || (log.isInDoubt && log.previousEndOffset > restoredEnd)
   // An incomplete replica has the committed records, but one that is down may have acks=1 records.
   const hasAll = (log: Candidate): boolean => appearsComplete(log) && !log.isIncomplete
-  if (all.some(hasAll) && !all.some(showsLoss)) return null
+  // If an incomplete replica has more than the complete ones, they have lost records.
+  if (all.some(hasAll) && !all.some(showsLoss) && best?.isIncomplete !== true) return null
   return { reason: 'recordsMayBeMissing', nodes: down }
 }
 
