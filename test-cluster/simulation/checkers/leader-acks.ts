@@ -11,6 +11,8 @@ export interface ReplicaFaults {
   lossCount(nodeId: NodeId, log: CommittedLog): number
   /** True if the replica's records were corrupted or made unreadable, even if nobody noticed. */
   isDamaged(nodeId: NodeId, log: CommittedLog): boolean
+  /** True if the replica's files have ever been removed or replaced. */
+  hasLostFiles(nodeId: NodeId, log: CommittedLog): boolean
   /** True if the node is not running, or is shutting down. */
   isDown(nodeId: NodeId): boolean
 }
@@ -112,10 +114,16 @@ export class LeaderAcks {
       .filter(([id, count]) => this.#faults.lossCount(id, log) === count)
       .map(([id]) => id)
       .filter(id => !this.#faults.isDamaged(id, log))
-    // A reassignment deletes copies, and no election waits for an out-of-sync replica that is down.
-    // Such a copy cannot help, but that alone excuses no loss.
+    const isOnlyPowerLoss = copies.every(
+      ([id]) =>
+        spared.includes(id) ||
+        !(this.#faults.isDamaged(id, log) || this.#faults.hasLostFiles(id, log)),
+    )
+    // A reassignment deletes copies. After a mere power loss, no election waits for an out-of-sync
+    // replica that is down. Such a copy cannot help, but that alone excuses no loss.
     const canHelp = (id: NodeId): boolean =>
-      replicas.includes(id) && !(this.#outOfSync.get(log)?.includes(id) && this.#faults.isDown(id))
+      replicas.includes(id) &&
+      !(isOnlyPowerLoss && this.#outOfSync.get(log)?.includes(id) && this.#faults.isDown(id))
     if (spared.length === copies.length || spared.some(canHelp)) {
       violated(
         'P29',

@@ -30,6 +30,8 @@ export class NodeDisks extends Device {
   }
   /** How often a disk has lost power, or was wiped, restored or removed. */
   lossCount = 0
+  /** Unlike a power loss, a disk that was replaced or restored leaves a sign of the loss. */
+  wasReplaced = false
   /** How often an operator has changed each replica's files, by `replicaNameOf`. */
   readonly harmCounts = new Map<string, number>()
   #lastNumber = 1
@@ -127,6 +129,7 @@ export class NodeDisks extends Device {
   /** Call this before a disk is replaced or restored. */
   noteLossOf({ logs, path, renamedFolders }: Device): void {
     this.lossCount++
+    this.wasReplaced = true
     if (this.secondaries.length === 0) return
     const folders = [...logs.list(path).map(name => `${path}/${name}`), ...renamedFolders]
     for (const folder of folders) this.replicaFaults.lostDisk.add(replicaNameOf(folder))

@@ -12,6 +12,8 @@ import type { Oracle } from './oracle.ts'
 
 /** Longer than any timeout after which the cluster acts on a stalled leader or follower. */
 const stallMsMax = 15_000
+/** An ISR that has just recovered needs a round trip before it commits its backlog. */
+const recoveryMsMax = 1000
 const checkIntervalMs = 50
 /** A verdict parses every journal, which is too expensive to do after each event. */
 const verdictIntervalMs = 2000
@@ -25,8 +27,8 @@ interface Acknowledged {
 
 interface Stall {
   readonly end: Offset
-  readonly hasEnoughReplicas: boolean
   readonly sinceMs: number
+  lackedReplicasAtMs?: number
 }
 
 /** H1 and H2: compares the product's health verdict with what the simulator knows. */
@@ -66,12 +68,13 @@ export class HealthChecker {
     const replica = this.#oracle.views.get(leader)?.replica(log.topicId, log.partition)
     const hasEnoughReplicas = replica?.leading?.hasEnoughReplicas === true
     if (hasEnoughReplicas && replica.logEndOffset <= log.end) return null
-    // An ISR that has just recovered needs a round trip before it commits its backlog.
-    const hasRecovered = hasEnoughReplicas && earlier?.hasEnoughReplicas === false
-    const sinceMs = earlier?.end === log.end && !hasRecovered ? earlier.sinceMs : nowMs
-    const stall = { end: log.end, hasEnoughReplicas, sinceMs }
+    const stall: Stall = earlier?.end === log.end ? earlier : { end: log.end, sinceMs: nowMs }
+    if (!hasEnoughReplicas) stall.lackedReplicasAtMs = nowMs
     this.#stalls.set(log, stall)
-    return nowMs - stall.sinceMs > stallMsMax ? `${log.name} is stalled at offset ${log.end}` : null
+    const isRecovering =
+      hasEnoughReplicas && nowMs - (stall.lackedReplicasAtMs ?? -Infinity) < recoveryMsMax
+    const isStalled = nowMs - stall.sinceMs > stallMsMax && !isRecovering
+    return isStalled ? `${log.name} is stalled at offset ${log.end}` : null
   }
 
   /** Records a batch acknowledged with acks=1, and the leader process for its epoch. */

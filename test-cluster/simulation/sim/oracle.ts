@@ -65,6 +65,10 @@ export class Oracle {
     isDamaged: (nodeId, { name, mirrors }) =>
       mirrors.get(nodeId)?.isRotten === true ||
       this.#nodes[nodeId - 1]?.disks.replicaFaults.readErrors.has(name.toLowerCase()) === true,
+    hasLostFiles: (nodeId, { name }) => {
+      const disks = this.#nodes[nodeId - 1]?.disks
+      return disks !== undefined && (disks.wasReplaced || disks.harmCounts.has(name.toLowerCase()))
+    },
     isDown: nodeId =>
       this.#nodes.some(({ id, isUp, isStopping }) => id === nodeId && (!isUp || isStopping)),
   })
