@@ -82,25 +82,28 @@ describe.concurrent('underFaults', { timeout: 60_000 }, () => {
   )
 
   test('does not let the timers of a failed start keep the process alive', async ({ expect }) => {
-    const timers = []
+    const pollers = new Set()
     const body = async ({ cluster, run }) => {
       await cluster.createTopic({ name: 'orders', records: orders })
       const start = async () => {
-        const timer = setInterval(() => {}, 1000)
-        timers.push(timer)
+        const poller = {}
+        const poll = () => void (poller.timer = setTimeout(poll, 20))
+        poll()
+        pollers.add(poller)
         const kafka = cluster.connect(Kafka, { retry: { retries: 0 } })
         const stopService = await startService(cluster, relaying, { kafka })
-        expect(timer.hasRef()).toBe(true)
-        timers.pop()
-        return () => stopService().finally(() => clearInterval(timer))
+        expect(poller.timer.hasRef()).toBe(true)
+        pollers.delete(poller)
+        return () => stopService().finally(() => clearTimeout(poller.timer))
       }
       await run({ start, stop })
       await cluster.assert.atLeastOnce('invoices', orders)
     }
     const scenarios = ['cluster-outage/a rejected connect']
     const { outcome } = await sweep('cluster-outage', body, { scenarios })
+    const timers = [...pollers].map(({ timer }) => timer)
     const states = new Set(timers.map(timer => timer.hasRef()))
-    timers.forEach(clearInterval)
+    timers.forEach(clearTimeout)
     expect([outcome, ...states]).toEqual(['passed', false])
   })
 

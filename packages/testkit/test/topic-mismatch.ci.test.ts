@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { describe, test } from 'vitest'
 import { faultTests } from '../src/checker/sweep/under-faults.ts'
 import { startCluster } from '../src/local-cluster.ts'
-import { orders, relaying, startService } from './support/sweeps.ts'
+import { keys, orders, relaying, startService } from './support/sweeps.ts'
 
 /** The service reads `reads`, after `first` if that is given, and writes to `invoices`. */
 const relay =
@@ -52,7 +52,7 @@ describe.concurrent('a wrong topic name', { timeout: 60_000 }, () => {
   })
 
   test.for([
-    { first: 'settings' },
+    { first: 'settings', delayMs: 8000 },
     { first: 'orders-eu', input: 'orders-us', reads: 'orders-us' },
     { first: 'orders1', input: 'orders2', reads: 'orders2' },
     { first: 'order', timeoutMs: 30_000 },
@@ -65,6 +65,27 @@ describe.concurrent('a wrong topic name', { timeout: 60_000 }, () => {
   test('is not assumed in a sweep if the assertion has a timeout', async ({ expect }) => {
     await using cluster = await startCluster({ nodes: 1 })
     const body = relay({ first: 'settings', delayMs: 8000, timeoutMs: 30_000 })
+    const [baseline] = faultTests(['a', { timeoutMs: 50_000, repeat: true }, body], {}, String)
+    expect((await baseline.execute(cluster)).outcome).toBe('passed')
+  })
+
+  test("is not assumed for the test's own idle consumer", async ({ expect }) => {
+    await using cluster = await startCluster({ nodes: 1 })
+    const body = async ({ cluster, run }) => {
+      await cluster.createTopic({ name: 'orders', records: orders })
+      await cluster.createTopic({ name: 'invoices' })
+      const seen = []
+      const collecting = () => ({
+        eachMessage: async ({ message }) => void seen.push(String(message.key)),
+      })
+      const stopReading = await startService(cluster, collecting, {
+        topic: 'invoices',
+        groupId: 'test',
+      })
+      const start = () => ({ started: sleep(8000).then(() => startService(cluster, relaying)) })
+      await run({ start, stop: async ({ started }) => (await started)() })
+      await cluster.assert.atLeastOnce(seen, keys).finally(stopReading)
+    }
     const [baseline] = faultTests(['a', { timeoutMs: 50_000, repeat: true }, body], {}, String)
     expect((await baseline.execute(cluster)).outcome).toBe('passed')
   })

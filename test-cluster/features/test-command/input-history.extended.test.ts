@@ -34,7 +34,7 @@ function run(faults: readonly string[], bug: string, spec = 'ledger.yaml') {
 
 test('a correct application passes', options, async ({ expect }) => {
   const { code, stdout } = await run([...new Set(bugs.map(([fault]) => fault))], 'none')
-  expect(stdout).toMatch(/did not discover the new partitions.*\n9 passed/s)
+  expect(stdout).toMatch(/did not discover the new partitions.*\n10 passed/s)
   expect(code).toBe(0)
 })
 

@@ -47,7 +47,7 @@ describe.concurrent('trimaran test', { timeout: 180_000 }, () => {
   test('an application with a fixed port passes with the default jobs', async () => {
     const env = { FIXED_PORT: String(await allocatePorts()) }
     const { code, stderr } = await run({ env, faults: ['aborted-input', 'unreplicated-write'] }, [])
-    expect(stderr).toContain('The faults run one at a time, because its runs seem to share state')
+    expect(stderr).toContain("one at a time, because the test's runs seem to share state")
     expect(code).toBe(0)
   })
 

@@ -110,7 +110,7 @@ async function check(
   let result = await compare()
   await watch?.onFirstRead(output, result.problems.length === 0)
   const idleTimer = watch?.startIdleTimer()
-  const hasWrongTopic = watchForWrongTopic(cluster, output, watch !== undefined)
+  const hasWrongTopic = watchForWrongTopic(cluster, output)
   let intervalMs = pollIntervalMs.first
   let isLost = false
   let isIdle = false

@@ -29,7 +29,9 @@ export async function explainMissingOutput(
   isEmpty: boolean,
 ): Promise<string[]> {
   const hasFired = (cluster.faults.status()?.state ?? 'armed') !== 'armed'
-  const mismatch = hasFired ? undefined : await findTopicMismatch(cluster, output)
+  const denials = hasFired ? [] : cluster.explain().refusals.map(securityFailureText)
+  // A client that is denied access cannot use its topic either.
+  const mismatch = hasFired || denials.length > 0 ? null : await findTopicMismatch(cluster, output)
   if (mismatch?.isTypo || mismatch?.isIdle)
     return [`${mismatch.text} If it uses both, set the assertion's timeoutMs to wait for longer.`]
   const lines = cluster
@@ -37,7 +39,6 @@ export async function explainMissingOutput(
     // A group that reads an empty topic has no lag either.
     .filter(id => cluster.coordinatorOf(id) !== null && !(mismatch && cluster.lagOf(id) === 0))
     .map(id => describeGroup(cluster, id))
-  const denials = hasFired ? [] : cluster.explain().refusals.map(securityFailureText)
   lines.push(...denials, ...(mismatch ? [mismatch.text] : []))
   if (isEmpty && !hasFired && denials.length === 0) lines.push(setupAdvice)
   return lines.length === 0 ? [] : [lines.join('\n')]

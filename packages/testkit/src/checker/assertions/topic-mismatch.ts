@@ -2,6 +2,7 @@ import type { Output } from '../../cluster/fault-api.ts'
 import type { TestCluster } from '../../cluster/test-cluster.ts'
 import { realClock } from '../../support/real-clock.ts'
 import { channelOf, type TopicMismatch } from '../scenario.ts'
+import { currentWatch } from './output-watch.ts'
 
 /** The times for an application that uses both topics to get to the second. */
 const graceMs = { typo: 3000, idle: 7000 }
@@ -12,20 +13,18 @@ export const findTopicMismatch = (
 ): Promise<TopicMismatch | null> =>
   channelOf(cluster).call('findTopicMismatch', typeof output === 'string' ? [output] : output && [])
 
-/**
- * Call the result while output is missing. It resolves with true once a wrong name explains that.
- * Only a sweep relies on idleness, because a plain test may start its consumers at any time.
- */
-export function watchForWrongTopic(
-  cluster: TestCluster,
-  output: Output,
-  isSweep: boolean,
-): () => Promise<boolean> {
+/** A plain test may start its consumers at any time, and one of them may collect the effects. */
+const isApplicationUp = (cluster: TestCluster, output: Output): boolean =>
+  currentWatch(cluster) !== undefined &&
+  (typeof output === 'string' || channelOf(cluster).progress().connectedIds.some(Boolean))
+
+/** Call the result while output is missing. It resolves with true if a wrong name explains that. */
+export function watchForWrongTopic(cluster: TestCluster, output: Output): () => Promise<boolean> {
   let sinceMs = Infinity
   return async () => {
     const { isTypo, isIdle } = (await findTopicMismatch(cluster, output)) ?? {}
-    const nowMs = realClock.monotonicMs()
-    sinceMs = isTypo || (isSweep && isIdle) ? Math.min(sinceMs, nowMs) : Infinity
-    return nowMs > sinceMs + (isTypo ? graceMs.typo : graceMs.idle)
+    const isSuspect = isTypo || (isIdle && isApplicationUp(cluster, output))
+    sinceMs = isSuspect ? Math.min(sinceMs, realClock.monotonicMs()) : Infinity
+    return realClock.monotonicMs() > sinceMs + (isTypo ? graceMs.typo : graceMs.idle)
   }
 }

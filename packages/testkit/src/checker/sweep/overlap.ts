@@ -40,7 +40,7 @@ export async function tryOverlap(
   const results = [await first, await second] as const
   const failure = results.find(result => result.outcome === 'failed')
   if (failure !== undefined)
-    return `its runs seem to share state: one of two overlapping runs without faults failed with "${failure.error.message.split('\n')[0]}"`
+    return `the test's runs seem to share state: one of two overlapping runs without faults failed with "${failure.error.message.split('\n')[0]}"`
   // A spec lists its effects after the pause, and fails if they are complete.
   return spec === undefined && results[0].outcome === 'passed' && results[0].mayBeStale
     ? "a run's effects were complete before its assertion began, so they may be those of another"

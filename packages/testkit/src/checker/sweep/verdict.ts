@@ -27,7 +27,7 @@ export interface ScenarioResult extends Omit<Verdict, 'outcome'> {
   readonly outcome: Verdict['outcome'] | 'missed'
   readonly scenario: string
   /** True for a `missed` scenario whose fault fired, but affected nothing. */
-  readonly hasFired?: true
+  readonly hasFired?: boolean
 }
 
 export const passed: Verdict = { outcome: 'passed', message: '' }
@@ -62,6 +62,7 @@ export function judge(
     outcome: 'missed',
     message,
     scenario,
+    hasFired: result.outcome === 'passed',
     ...(isRequired && { exclusions }),
   })
   if (result.outcome === 'failed')
@@ -77,10 +78,7 @@ export function judge(
   const { missReason, remark, doubts } = result
   if (doubts.length > 0) return { ...untested(doubts.join('\n'), exclusions), scenario }
   if (missReason !== null)
-    return {
-      ...missed(`The fault ${fault.name} affected nothing, because ${missReason}.`),
-      hasFired: true,
-    }
+    return missed(`The fault ${fault.name} affected nothing, because ${missReason}.`)
   return { ...passed, message: remark ?? '', scenario }
 }
 
