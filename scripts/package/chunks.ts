@@ -48,6 +48,7 @@ const sharedWithFeatures = {
     'server/src/health/warning-lines.ts',
     'storage/src/ballast-file.ts',
     'testkit/src/support/tcp-forwarder.ts',
+    'testkit/src/support/test-environment.ts',
   ],
 }
 
