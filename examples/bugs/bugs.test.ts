@@ -7,4 +7,17 @@ const name = process.env['APP'] ?? 'billing'
 const body = versions[name]
 if (body === undefined) throw new Error(`APP must be one of ${Object.keys(versions).join(', ')}`)
 
-test.underFaults(name, body)
+// These applications run in the test's process, and have no database server.
+test.underFaults(
+  name,
+  {
+    except: [
+      'scale-out',
+      'dependency-outage',
+      'produce-outage',
+      'rolling-restart',
+      'transaction-timeout',
+    ],
+  },
+  body,
+)

@@ -69,7 +69,7 @@ export function recordFromJson(json: unknown, where: string): NewRecord {
     if (typeof given !== 'number' && !(given instanceof ExactNumber)) continue
     record[name] = toDouble(String(given))
     if (!Number.isSafeInteger(record[name]))
-      rejectRecord(where, `${name} must be an integer up to ±(2^53 − 1), got ${given}`)
+      rejectRecord(where, `${name} must be an integer up to ±(2^53 − 1), got ${String(given)}`)
   }
   const { headers, headerList, ...rest } = record
   if (!Array.isArray(headerList)) return record
