@@ -120,6 +120,16 @@ describe('a partition without a complete, running replica (P29)', () => {
     expect(leaderOf(cluster)).toBe(leader)
   })
 
+  test('does not wait for a down replica if an incomplete one only starts earlier', async () => {
+    const cluster = await clusterWithout([2, 3])
+    cluster.kill(2)
+    cluster.kill(1)
+    await cluster.start(1)
+    await cluster.report(1, { logStartOffset: 50, logEndOffset: 100 })
+    await cluster.report(3, { logStartOffset: 0, logEndOffset: 100 })
+    expect(leaderOf(cluster)).not.toBe(-1)
+  })
+
   test('prefers the complete replica among equal logs, whatever their order', async () => {
     const cluster = await clusterWithout([2, 3])
     await cluster.reassign('orders', [2, 1, 3])

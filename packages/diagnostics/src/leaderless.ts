@@ -334,7 +334,10 @@ function waitingForDownReplicas(
 ): Diagnosis {
   const unverified = lastKnownElrOf(partition)
   const incomplete = partition.liveBrokers.filter(id => missingCountOf(partition, id) > 0)
-  const cause = partition.recovering === true ? 'in a disk failure' : 'in a crash or disk failure'
+  const cause =
+    partition.recovering === true
+      ? 'in a disk failure'
+      : 'in a crash or disk failure, or lagged behind the leader'
   const evidence =
     incomplete.length > 0
       ? describeLosses(partition, incomplete)

@@ -30,7 +30,7 @@ export class NodeDisks extends Device {
   }
   /** How often a disk has lost power, or was wiped, restored or removed. */
   lossCount = 0
-  /** Unlike a power loss, a disk that was replaced or restored leaves a sign of the loss. */
+  /** True once a disk has been replaced or restored, as opposed to losing power. */
   wasReplaced = false
   /** How often an operator has changed each replica's files, by `replicaNameOf`. */
   readonly harmCounts = new Map<string, number>()

@@ -114,9 +114,11 @@ function replicasToWaitFor(
   const showsLoss = (log: Candidate): boolean =>
     log.isCorrupt || (log.isInDoubt && log.previousEndOffset > restoredEnd)
   // An incomplete replica has the committed records, but one that is down may have acks=1 records.
-  const hasAll = (log: Candidate): boolean => appearsComplete(log) && !log.isIncomplete
-  // If an incomplete replica has more than the complete ones, they have lost records.
-  if (all.some(hasAll) && !all.some(showsLoss) && best?.isIncomplete !== true) return null
+  // A complete replica that has even less has lost records.
+  const endOffsetMin = best?.isIncomplete ? best.logEndOffset : 0
+  const hasAll = (log: Candidate): boolean =>
+    appearsComplete(log) && !log.isIncomplete && log.logEndOffset >= endOffsetMin
+  if (all.some(hasAll) && !all.some(showsLoss)) return null
   return { reason: 'recordsMayBeMissing', nodes: down }
 }
 
