@@ -30,10 +30,9 @@ export async function explainMissingOutput(
 ): Promise<string[]> {
   const hasFired = (cluster.faults.status()?.state ?? 'armed') !== 'armed'
   const denials = hasFired ? [] : cluster.explain().refusals.map(securityFailureText)
-  // A client that is denied access cannot use its topic either.
-  const mismatch = hasFired || denials.length > 0 ? null : await findTopicMismatch(cluster, output)
-  if (mismatch?.isTypo || mismatch?.isIdle)
-    return [`${mismatch.text} If it uses both, set the assertion's timeoutMs to wait for longer.`]
+  const mismatch = hasFired ? null : await findTopicMismatch(cluster, output)
+  const advice = "If it uses both, set the assertion's timeoutMs to wait for longer."
+  if (mismatch?.isTypo || mismatch?.isIdle) return [...denials, `${mismatch.text} ${advice}`]
   const lines = cluster
     .groupIds()
     // A group that reads an empty topic has no lag either.

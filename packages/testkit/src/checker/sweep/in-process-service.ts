@@ -54,13 +54,12 @@ export class InProcessService implements Service {
         const { hasFired, isFaultActive } = this.#channel.progress()
         const { id, brokers } = await this.#channel.call('openInstance', false)
         if (this.#isClosed) return undefined
-        const start = (): Promise<unknown> => this.#startInstance(id, brokers)
-        const mayFail = this.#setup.fault === 'cluster-outage' && (!hasFired || isFaultActive)
         try {
-          return await (mayFail ? unrefOnFailure(start) : start())
+          return await unrefOnFailure(() => this.#startInstance(id, brokers))
         } catch (error) {
           // In production, the process would exit and be restarted until the cluster is back.
-          if (this.#isClosed || !mayFail || !this.#channel.progress().hasFired) throw error
+          const isOutage = this.#setup.fault === 'cluster-outage' && (!hasFired || isFaultActive)
+          if (this.#isClosed || !isOutage || !this.#channel.progress().hasFired) throw error
         }
         await this.#channel.call('retireInstance', id)
         await sleepFor(realClock, restartDelayMs)
