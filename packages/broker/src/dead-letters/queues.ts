@@ -1,8 +1,9 @@
 import { type BrokerId, noLeader, Timer } from '@trimaran/common'
-import type {
-  AppendDeadLettersRequest,
-  AppendDeadLettersResponse,
-  SharePartitionKey,
+import {
+  type AppendDeadLettersRequest,
+  type AppendDeadLettersResponse,
+  type SharePartitionKey,
+  sharePartitionName,
 } from '@trimaran/coordinator'
 import { areDeadLettersEnabled } from '@trimaran/metadata'
 import { partitionOf } from '../metadata/topics.ts'
@@ -25,6 +26,8 @@ export class DeadLetterQueues {
   readonly #running = new Set<Archiver>()
   readonly #calls = new PeerCalls()
   readonly #resumeTimer = new Timer(() => this.#resumeAll())
+  /** The leader of each archiving share partition in the previous round. */
+  #leaders = new Map<string, BrokerId>()
 
   constructor(context: DeadLetterContext) {
     this.#context = context
@@ -51,15 +54,23 @@ export class DeadLetterQueues {
   /**
    * A new leader loads a share partition on its first fetch, which never comes if the members have
    * left. Only the share coordinator knows that records are waiting, so it notifies the leader.
+   *
+   * It waits until it has seen the same leader twice. After a restart, leaderships soon move back
+   * to their preferred replicas, and a load's write would be truncated and quarantined.
    */
   #resumeAll(): void {
     const { timers, shareState, image } = this.#context
     timers.arm(this.#resumeTimer, resumeIntervalMs)
     if (!areDeadLettersEnabled(image())) return
-    const byLeader = Map.groupBy(
-      shareState.archivingPartitions(),
-      key => partitionOf(image().topicsById.get(key.topicId), key.partition)?.leader ?? noLeader,
-    )
+    const previous = this.#leaders
+    this.#leaders = new Map()
+    const byLeader = Map.groupBy(shareState.archivingPartitions(), key => {
+      const name = sharePartitionName(key)
+      const { leader = noLeader } =
+        partitionOf(image().topicsById.get(key.topicId), key.partition) ?? {}
+      this.#leaders.set(name, leader)
+      return previous.get(name) === leader ? leader : noLeader
+    })
     byLeader.delete(noLeader)
     for (const [leader, keys] of byLeader) {
       for (let start = 0; start < keys.length; start += partitionsPerCallMax)

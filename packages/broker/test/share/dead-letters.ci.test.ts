@@ -284,6 +284,19 @@ describe('failover', () => {
     expect(queue.cluster.broker(2).shares.partition(groupId, name)).toBeUndefined()
   })
 
+  test('a leader is not asked to resume until it has led for two seconds', async () => {
+    const queue = await start({ hasLeader: false })
+    await queue.produce(1)
+    await queue.a.take()
+    await queue.a.acknowledge([[0, 0, reject]])
+    queue.cluster.changePartition(queue.topic, 0, { leader: 2 })
+    const name = { topicId: queue.topic.id, partition: 0 }
+    await queue.cluster.clock.run(1990)
+    expect(queue.cluster.broker(2).shares.partition(groupId, name)).toBeUndefined()
+    await queue.cluster.clock.run(2100)
+    expect(queue.cluster.broker(2).shares.partition(groupId, name)).toBeDefined()
+  })
+
   test('the archiving state of Kafka is resumed', async () => {
     const queue = await start()
     await queue.produce(2)
