@@ -120,6 +120,18 @@ describe('a partition without a complete, running replica (P29)', () => {
     expect(leaderOf(cluster)).toBe(leader)
   })
 
+  test('waits for a down replica if the leader returns with an outdated, longer log', async () => {
+    const cluster = await clusterWithout([2, 3])
+    cluster.kill(2)
+    cluster.kill(1)
+    await cluster.start(1)
+    const first = { epoch: 0, startOffset: 0 }
+    await cluster.report(1, { logEndOffset: 120, epochStarts: [first] })
+    const epochStarts = [first, { epoch: 1, startOffset: 90 }]
+    await cluster.report(3, { latestEpoch: 1, highWatermark: 100, epochStarts })
+    expect(leaderOf(cluster)).toBe(-1)
+  })
+
   test('does not wait for a down replica if an incomplete one only starts earlier', async () => {
     const cluster = await clusterWithout([2, 3])
     cluster.kill(2)

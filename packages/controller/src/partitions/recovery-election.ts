@@ -114,10 +114,12 @@ function replicasToWaitFor(
   const showsLoss = (log: Candidate): boolean =>
     log.isCorrupt || (log.isInDoubt && log.previousEndOffset > restoredEnd)
   // An incomplete replica has the committed records, but one that is down may have acks=1 records.
-  // A complete replica that has even less has lost records.
-  const endOffsetMin = best?.isIncomplete ? best.logEndOffset : 0
+  // A complete replica that lacks some of an incomplete one's records must have lost them.
+  const lacksBest = (log: Candidate): boolean =>
+    best?.isIncomplete === true &&
+    (log.logEndOffset < best.logEndOffset || divergenceOffset(best, log) !== null)
   const hasAll = (log: Candidate): boolean =>
-    appearsComplete(log) && !log.isIncomplete && log.logEndOffset >= endOffsetMin
+    appearsComplete(log) && !log.isIncomplete && !lacksBest(log)
   if (all.some(hasAll) && !all.some(showsLoss)) return null
   return { reason: 'recordsMayBeMissing', nodes: down }
 }
