@@ -3,6 +3,8 @@ import { createServer } from 'node:http'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Kafka } from 'kafkajs'
 import { describe, test } from 'vitest'
+import { faultTests } from '../src/checker/sweep/under-faults.ts'
+import { startCluster } from '../src/local-cluster.ts'
 import { orders, relaying, startService, stop, sweep } from './support/sweeps.ts'
 
 const records = [...'abababab'].map((key, at) => ({ key, value: String(at) }))
@@ -105,6 +107,20 @@ describe.concurrent('underFaults', { timeout: 60_000 }, () => {
     const states = new Set(timers.map(timer => timer.hasRef()))
     timers.forEach(clearTimeout)
     expect([outcome, ...states]).toEqual(['passed', false])
+  })
+
+  test('also releases the timers of a start that fails without a fault', async ({ expect }) => {
+    let timer
+    const start = () => {
+      timer = setInterval(() => {}, 1000)
+      throw new Error('no configuration')
+    }
+    await using cluster = await startCluster({ nodes: 1 })
+    const [baseline] = faultTests(['a', ({ run }) => run({ start, stop })], {}, String)
+    const { message } = await baseline.execute(cluster)
+    const hasRef = timer.hasRef()
+    clearInterval(timer)
+    expect([message, hasRef]).toEqual([expect.stringContaining('no configuration'), false])
   })
 
   test.for([{ name: 'AssertionError' }, { matcherResult: {} }])(

@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises'
+import { Kafka } from 'kafkajs'
 import { describe, test } from 'vitest'
 import { faultTests } from '../src/checker/sweep/under-faults.ts'
 import { startCluster } from '../src/local-cluster.ts'
@@ -102,6 +103,17 @@ describe.concurrent('a wrong topic name', { timeout: 60_000 }, () => {
     await stop()
     expect(error).toContain('has committed all its input')
     expect(error).not.toContain('Check the topic names')
+  })
+
+  test('is named beside a failed login', async ({ expect }) => {
+    await using cluster = await startCluster({ nodes: 1, security: true })
+    cluster.waitMs = 30_000
+    const sasl = { mechanism: 'scram-sha-256', username: 'stranger', password: 'wrong' }
+    const producer = cluster.connect(Kafka, { sasl, retry: { retries: 0 } }).producer()
+    await expect(producer.connect()).rejects.toThrow('SASL')
+    await expect(relay({ input: 'ordres' })({ cluster })).rejects.toThrow(
+      /Authentication failed.*nobody read `ordres`/s,
+    )
   })
 
   test('is not assumed before a slow application has started', async ({ expect }) => {

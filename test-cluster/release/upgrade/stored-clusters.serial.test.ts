@@ -1,6 +1,6 @@
 /**
- * The checks of these releases also fail on any stray directory. An overloaded machine sometimes
- * causes one (see the known issues), so they run alone.
+ * The checks of these releases also fail on any stray directory. A leadership that moves during a
+ * write causes one (see the known issues), which load makes more likely, so they run alone.
  */
 import { expect, test } from 'vitest'
 import { checkStoredCluster, storedClustersOf, storedOptions } from './stored-clusters.ts'

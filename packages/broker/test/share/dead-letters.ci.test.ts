@@ -289,6 +289,8 @@ describe('failover', () => {
     await queue.produce(1)
     await queue.a.take()
     await queue.a.acknowledge([[0, 0, reject]])
+    // One round sees the former leader.
+    await queue.cluster.clock.run(2500)
     queue.cluster.changePartition(queue.topic, 0, { leader: 2 })
     const name = { topicId: queue.topic.id, partition: 0 }
     await queue.cluster.clock.run(1990)
