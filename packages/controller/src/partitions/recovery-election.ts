@@ -97,9 +97,7 @@ const isNothingCommitted = (all: readonly Candidate[]): boolean =>
   all.some(log => log.isLastIsrMember && log.isKnownEmpty) &&
   all.every(log => log.highWatermark === 0 && !log.isCorrupt)
 
-/**
- * Returns the replicas that are down and may have committed records that are missing from `best`.
- */
+/** Returns the replicas that are down and may have acknowledged records that `best` lacks. */
 function replicasToWaitFor(
   { lastKnownElr = [] }: ElectablePartition,
   all: readonly Candidate[],
@@ -113,11 +111,11 @@ function replicasToWaitFor(
   const restoredEnd = best && isVerified(best, all) ? best.logEndOffset : 0
   const showsLoss = (log: Candidate): boolean =>
     log.isCorrupt || (log.isInDoubt && log.previousEndOffset > restoredEnd)
-  // An incomplete replica has the committed records, but one that is down may have acks=1 records.
-  // A complete replica that lacks some of an incomplete one's records must have lost them.
+  // A complete replica that lacks some of an incomplete one's records may have lost them.
   const lacksBest = (log: Candidate): boolean =>
     best?.isIncomplete === true &&
     (log.logEndOffset < best.logEndOffset || divergenceOffset(best, log) !== null)
+  // An incomplete replica has the committed records, but one that is down may have acks=1 records.
   const hasAll = (log: Candidate): boolean =>
     appearsComplete(log) && !log.isIncomplete && !lacksBest(log)
   if (all.some(hasAll) && !all.some(showsLoss)) return null
