@@ -87,6 +87,9 @@ catalogs:
     https-proxy-agent:
       specifier: 9.1.2
       version: 9.1.2
+    ignore:
+      specifier: 7.0.21
+      version: 7.0.21
     jks-js:
       specifier: 1.1.7
       version: 1.1.7
@@ -1414,6 +1417,9 @@ importers:
       '@vitest/coverage-v8':
         specifier: 'catalog:'
         version: 5.1.2(vitest@5.1.2)
+      ignore:
+        specifier: 'catalog:'
+        version: 7.0.21
       knip:
         specifier: 'catalog:'
         version: 6.63.0
@@ -3508,6 +3514,10 @@ packages:
 
   ieee754@1.2.1:
     resolution: {integrity: sha512-dcyqhDvX1C46lXZcVqCpK+FtMRQVdIMN6/Df5js2zouUsqG7I6sFxitIC+7KYK29KdXOLHdu9zL4sFnoVQnqaA==}
+
+  ignore@7.0.21:
+    resolution: {integrity: sha512-UJEelZyeA5D96Y8howxJxUW31LgBJ8my7vmgNBo8VFZRvvkcxi5ziSksv8UL+XhPW0VW79USS+WE+Vb03520rA==}
+    engines: {node: '>= 4'}
 
   inherits@2.0.4:
     resolution: {integrity: sha512-k/vGaX4/Yla3WzyMCvTQOXYeIHvqOKtnqBduzTHpzpQZzAskKMhZ2K+EnBiSM9zGSoIFeMpXKxa4dYeZIQqewQ==}
@@ -5614,6 +5624,8 @@ snapshots:
       - supports-color
 
   ieee754@1.2.1: {}
+
+  ignore@7.0.21: {}
 
   inherits@2.0.4: {}
 

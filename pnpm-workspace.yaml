@@ -38,6 +38,7 @@ catalog:
   fastest-levenshtein: 1.0.16
   http-proxy-agent: 9.1.1
   https-proxy-agent: 9.1.2
+  ignore: 7.0.21
   jks-js: 1.1.7
   jose: 6.3.3
   kafkajs: 2.2.4

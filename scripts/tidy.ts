@@ -2,6 +2,7 @@
 import { execFileSync } from 'node:child_process'
 import { existsSync, readFileSync, readdirSync } from 'node:fs'
 import { basename, dirname, join, posix } from 'node:path'
+import ignore from 'ignore'
 import { mayImport } from './layers.ts'
 import { checkBufferOwnership } from './tidy-buffers.ts'
 import { checkLinks } from './tidy-links.ts'
@@ -39,20 +40,21 @@ function gitLists(root: string): string[] | null {
   }
 }
 
-/**
- * Mirrors .gitignore: a `data` folder is a node's data directory unless it is in a package's
- * sources.
- */
-const isIgnored = (path: string): boolean =>
-  /^(generated|release)$|(^|\/)(node_modules|\.types|data|\.trimaran|coverage|\.git)$|\.(log|map|tgz|jsonl)$/.test(
-    path,
-  ) && !/^packages\/[^/]+\/src\/(.*\/)?data$/.test(path)
-
-function filesBelow(root: string, directory = ''): string[] {
+/** Lists what git would. `isIgnoredAbove` holds the rules of the enclosing directories. */
+function filesBelow(
+  root: string,
+  directory = '',
+  isIgnoredAbove = (path: string): boolean => basename(path) === '.git',
+): string[] {
+  const file = join(root, directory, '.gitignore')
+  const rules = ignore().add(existsSync(file) ? readFileSync(file, 'utf8') : '')
+  const isIgnored = (path: string): boolean =>
+    isIgnoredAbove(path) || rules.ignores(path.slice(directory.length))
   return readdirSync(join(root, directory), { withFileTypes: true }).flatMap(entry => {
-    const path = posix.join(directory, entry.name)
+    // A pattern that ends in a slash matches only a path that does.
+    const path = directory + entry.name + (entry.isDirectory() ? '/' : '')
     if (isIgnored(path)) return []
-    if (entry.isDirectory()) return filesBelow(root, path)
+    if (entry.isDirectory()) return filesBelow(root, path, isIgnored)
     return entry.isFile() ? [path] : []
   })
 }

@@ -96,9 +96,29 @@ test('the files are the same where git is not there', () => {
   const pathsOf = (hasGit: boolean): string[] =>
     listRepositoryFiles(root, hasGit)
       .map(({ path }) => path)
-      .filter(path => !/\.(log|jsonl)$/.test(path))
       .toSorted()
   expect(pathsOf(false)).toEqual(pathsOf(true))
+})
+
+test('without git, every .gitignore applies to the files below it', () => {
+  const directory = mkdtempSync(join(tmpdir(), 'trimaran-ignored-'))
+  onTestFinished(() => rmSync(directory, { recursive: true }))
+  const kept = ['bench/run.ts', 'packages/a/src/data/b.ts', 'samples.json', 'testdata/0.log']
+  const ignored = [
+    'bench/deep/samples.json',
+    'chaos-leader-kill-1.html',
+    'data/meta.json',
+    'deploy/secure/secrets/key.pem',
+    'examples/a/java/target/A.class',
+  ]
+  for (const path of [...kept, ...ignored]) {
+    mkdirSync(dirname(join(directory, path)), { recursive: true })
+    writeFileSync(join(directory, path), '')
+  }
+  writeFileSync(join(directory, '.gitignore'), readFileSync(join(root, '.gitignore')))
+  writeFileSync(join(directory, 'bench/.gitignore'), 'samples*.json\n')
+  const listed = listRepositoryFiles(directory, false).map(({ path }) => path)
+  expect(listed.toSorted()).toEqual(['.gitignore', 'bench/.gitignore', ...kept])
 })
 
 test.each([
