@@ -79,8 +79,8 @@ export class TcpPorts {
     description: string,
     accept: (socket: Socket) => void,
   ): Promise<number> {
-    // Without keep-alive, the connection of a client that lost power would stay open until the idle
-    // timeout.
+    // As in Kafka, keep-alive uses the system's timers, which operators tune. With their default of
+    // two hours, the idle timeout is what closes the connection of a client that lost power.
     const options = { allowHalfOpen: true, noDelay: true, keepAlive: true }
     const server = createServer(options, accept)
     this.#servers.push(server)
