@@ -1,10 +1,17 @@
 /** Tells the members which instance serves interactive queries for each partition. */
 import { hash32 } from '../modern/topics.ts'
-import { type CurrentAssignment, mergePartitions } from '../reconciliation/current-assignment.ts'
+import {
+  type CurrentAssignment,
+  forEachOwned,
+  mergePartitions,
+  noOwnedPartitions,
+  type OwnedPartitions,
+  OwnedPartitionsBuilder,
+} from '../reconciliation/current-assignment.ts'
 import type { StreamsGroup } from './group.ts'
 import type { StreamsMember } from './records.ts'
 import type { StreamsHeartbeatResponse } from './requests.ts'
-import { roleOf, subtopologyOf, type TaskKey, type Tasks } from './tasks.ts'
+import { roleOf, subtopologyOf, type TaskKey, taskKey, type Tasks } from './tasks.ts'
 import type { ResolvedTopology } from './topic-resolution.ts'
 import { inputTopicsOf } from './topology.ts'
 
@@ -47,8 +54,10 @@ export function endpointInformationOf(
   if (cached?.revision === revision && cached.resolved === resolved) return cached.information
   const entries: Entry[] = []
   let [hash, partitionCount] = [0, 0]
+  const moving = movingTasksOf(group, resolved)
   for (const [memberId, member] of group.members) {
-    const each = entryOf(member, group.currentAssignmentOf(memberId), resolved)
+    const current = group.currentAssignmentOf(memberId)
+    const each = entryOf(member, current, moving.get(memberId), resolved)
     if (each === null) continue
     entries.push(each.entry)
     hash = (hash + each.hash) | 0
@@ -59,16 +68,52 @@ export function endpointInformationOf(
   return information
 }
 
+/**
+ * Kafka Streams hashes the key of a query modulo the number of listed partitions, so a missing task
+ * would send queries to wrong partitions (KAFKA-20887). This lists each active task that is assigned
+ * to nobody under its next owner, or under any member until it has one. That member rejects the
+ * queries for it, and callers retry.
+ */
+function movingTasksOf(
+  group: StreamsGroup,
+  { taskCounts }: ResolvedTopology,
+): Map<string, OwnedPartitions<TaskKey>> {
+  const unlisted = new Map<TaskKey, Set<number>>()
+  for (const [id, length] of taskCounts)
+    unlisted.set(taskKey('active', id), new Set(Array.from({ length }).keys()))
+  for (const memberId of group.members.keys())
+    forEachOwned(group.currentAssignmentOf(memberId).assigned, (key, partition) =>
+      unlisted.get(key)?.delete(partition),
+    )
+  const moving = new Map<string, OwnedPartitionsBuilder<TaskKey>>()
+  const list = (memberId: string, tasks: Iterable<[TaskKey, Iterable<number>]>): void => {
+    for (const [key, partitions] of tasks)
+      for (const partition of partitions)
+        if (unlisted.get(key)?.delete(partition))
+          moving
+            .getOrInsertComputed(memberId, () => new OwnedPartitionsBuilder())
+            .put(key, partition, group.targetEpoch)
+  }
+  const serving = [...group.members].flatMap(([id, each]) => (each.userEndpoint === null ? [] : id))
+  for (const memberId of serving) list(memberId, group.targets.get(memberId) ?? [])
+  // Before the first assignment, an empty list correctly says that no instance is available.
+  if (group.targets.size > 0) for (const memberId of serving.slice(0, 1)) list(memberId, unlisted)
+  return moving
+}
+
 function entryOf(
   member: StreamsMember,
   current: CurrentAssignment<TaskKey>,
+  moving: OwnedPartitions<TaskKey> | undefined,
   resolved: ResolvedTopology,
 ): CachedEntry | null {
   const { userEndpoint } = member
   if (userEndpoint === null) return null
   const cached = cachedEntries.get(member)
-  if (cached?.current === current && cached.resolved === resolved) return cached
-  const tasks = [...mergePartitions(current.assigned)].sort(([a], [b]) => (a < b ? -1 : 1))
+  if (cached?.current === current && cached.resolved === resolved && !moving) return cached
+  const tasks = [...mergePartitions(current.assigned, moving ?? noOwnedPartitions)].sort(
+    ([a], [b]) => (a < b ? -1 : 1),
+  )
   const inputsOf = (isActive: boolean) =>
     inputPartitionsOf(
       new Map(tasks.filter(([key]) => (roleOf(key) === 'active') === isActive)),
@@ -90,7 +135,7 @@ function entryOf(
     partitionCount,
     hash: hash32(JSON.stringify(entry), 0x9e3779b1),
   }
-  cachedEntries.set(member, result)
+  if (!moving) cachedEntries.set(member, result)
   return result
 }
 

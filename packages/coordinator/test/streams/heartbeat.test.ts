@@ -332,6 +332,38 @@ describe('members', () => {
     expect(a.endpoints).toHaveLength(1)
   })
 
+  // Kafka Streams hashes a query's key modulo the number of listed partitions (KAFKA-20887).
+  test.for([0, 1000])(
+    'endpoints list each partition once while tasks move, with an assignment interval of %i ms',
+    async assignmentIntervalMs => {
+      const world = await start({ partitions: 4, assignmentIntervalMs })
+      const join = (id, port) => world.joined(id, { userEndpoint: { host: 'h', port } })
+      const listedBy = ({ endpoints }) =>
+        endpoints
+          .flatMap(each => each.activePartitions)
+          .flatMap(({ topic, partitions }) => (topic === 'orders' ? partitions : []))
+          .toSorted((a, b) => a - b)
+      const beatUntil = async (counts, ...members) => {
+        for (let round = 0; round < 8; round++) {
+          for (const member of members) {
+            await member.beat()
+            expect(listedBy(member)).toEqual([0, 1, 2, 3])
+          }
+          await world.clock.run(300)
+        }
+        expect(members.map(each => each.active.length)).toEqual(counts)
+      }
+      const a = await join('a', 1)
+      await beatUntil([8], a)
+      const b = await join('b', 2)
+      await beatUntil([4, 4], b, a)
+      // The join starts an assignment interval, in which the tasks of `a` have no next owner.
+      const c = await join('c', 3)
+      await a.leave()
+      await beatUntil([4, 4], b, c)
+    },
+  )
+
   test('an older epoch commits only the partitions of tasks that stayed active', async () => {
     const world = await start({ standbyReplicas: 1 })
     const a = await world.joined('a')
