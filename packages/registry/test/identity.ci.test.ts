@@ -87,6 +87,29 @@ test('validateNewSchemas=false accepts a namespace with a hyphen', async () => {
   expect(await add('a', avro([], 'shop-db.Value'))).toMatchObject({ id: 1 })
 })
 
+test.for([
+  { type: 'string', default: null },
+  { type: ['null', 'int'], default: 'null' },
+  { type: { type: 'array', items: 'string' }, default: null },
+])('an invalid Avro default is rejected only when normalizing: %j', async field => {
+  const { add, call } = memoryRegistry()
+  const schema = avro([{ name: 'note', ...field }])
+  const rejected = failure(42201, /default of field \w+\.note/)
+  expect(await call('POST /subjects/a/versions?normalize=true', schema)).toEqual(rejected)
+  expect(await call('POST /compatibility/subjects/a/versions?normalize=true', schema)).toEqual(
+    rejected,
+  )
+  expect(await call('POST /compatibility/subjects/a/versions', schema)).toEqual({
+    is_compatible: true,
+  })
+  expect(await add('a', schema)).toMatchObject({ id: 1 })
+  await call('PUT /config', { normalize: true })
+  expect(await add('a', schema)).toMatchObject({ id: 1 })
+  expect(await add('b', schema)).toEqual(rejected)
+  await call('PUT /config/b', { validateNewSchemas: false })
+  expect(await add('b', schema)).toMatchObject({ version: 1 })
+})
+
 const padded = (n: number) => ({
   schema: JSON.stringify({ type: 'int', pad: String(n).padEnd(500_000) }),
 })

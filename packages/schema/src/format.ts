@@ -85,6 +85,8 @@ export interface ParsedSchema {
   equivalenceKey(): string
   /** Equivalent schemas are interchangeable only if this is equal too. Empty once normalized. */
   messageIndexKey?(): string
+  /** Throws if the default of a field does not have its type. Parsing Avro does not check that. */
+  validateDefaults?(): void
   /** The text for the `format` query parameter, or null if this type has no such format. */
   formatted(format: string): string | null
   /** Compares this new schema with an old one of the same type. */

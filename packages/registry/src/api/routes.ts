@@ -8,13 +8,12 @@ import { invalidSchema, RegistryError } from '../core/errors.ts'
 import { lookUpSchema, metadataProperties, pinReferences } from '../core/lookup.ts'
 import type { SchemaCatalog } from '../core/parser.ts'
 import { type WritePlan, versionKey } from '../core/records.ts'
-import { register } from '../core/register.ts'
+import { register, submitNewSchema } from '../core/register.ts'
 import {
   deleteConfig,
   deleteMode,
   effectiveConfig,
   effectiveMode,
-  effectiveValidation,
   updateConfig,
   updateMode,
 } from '../core/settings.ts'
@@ -234,8 +233,8 @@ const checkCompatibility: Handler = (catalog, input) => {
   const content = pinReferences(catalog.state, readContent(input.json()))
   let messages
   try {
-    const validation = effectiveValidation(catalog.state, input.subject)
-    const submission = catalog.parser.submit(content, validation)
+    const isNormalized = input.flag('normalize')
+    const submission = submitNewSchema(catalog, { subject: input.subject, content, isNormalized })
     messages = findConflicts(catalog, input.subject, submission, versions)
   } catch (error) {
     if (!(error instanceof SchemaError) || !input.flag('verbose')) throw error

@@ -24,7 +24,7 @@ import {
   versionProperty,
 } from './lookup.ts'
 import { outOfMemory, stateMemoryBytes } from './memory.ts'
-import type { SchemaCatalog } from './parser.ts'
+import type { SchemaCatalog, Submission } from './parser.ts'
 import { versionKey, type WritePlan } from './records.ts'
 import { effectiveConfig, effectiveMode, effectiveValidation, requireWritable } from './settings.ts'
 import type { RegistryState } from './state.ts'
@@ -103,8 +103,23 @@ const normalizesByDefault = (state: RegistryState, subject: string): boolean =>
 const nextVersion = (state: RegistryState, subject: string): number =>
   (state.versions(subject, true).at(-1)?.version ?? 0) + 1
 
+/**
+ * Confluent checks Avro defaults only when it normalizes, so producers depend on schemas with
+ * invalid ones. @throws SchemaError
+ */
+export function submitNewSchema(
+  { state, parser }: SchemaCatalog,
+  { subject, content, isNormalized }: Pick<Registration, 'subject' | 'content' | 'isNormalized'>,
+): Submission {
+  const validation = effectiveValidation(state, subject)
+  const submission = parser.submit(content, validation)
+  if (validation === 'strict' && (isNormalized || normalizesByDefault(state, subject)))
+    submission.derive('defaults', parsed => parsed.validateDefaults?.())
+  return submission
+}
+
 function addVersion(catalog: SchemaCatalog, registration: Registration): WritePlan<SchemaVersion> {
-  const { state, parser } = catalog
+  const { state } = catalog
   const { subject, content: submitted, version: requested } = registration
   let version = nextVersion(state, subject)
   // Taking the number of a lost version would change every schema that still references it.
@@ -116,7 +131,7 @@ function addVersion(catalog: SchemaCatalog, registration: Registration): WritePl
   )
   if (deleted !== undefined)
     throw new SchemaError(`it references ${describeVersion(deleted)}, which is deleted`)
-  const submission = parser.submit(submitted, effectiveValidation(state, subject))
+  const submission = submitNewSchema(catalog, registration)
   const live = state.versions(subject)
   const conflicts = findConflicts(catalog, subject, submission, live)
   if (conflicts.length > 0)

@@ -5,7 +5,7 @@
 import { MissingReferenceError, schemaDepthMax, SchemaError } from '../format.ts'
 import { JsonNumber, type JsonObject, type JsonValue, parseJson } from '../json-text.ts'
 import type { LimitCounter } from '../limit-counter.ts'
-import { readDefault, validateDefaults } from './avro-defaults.ts'
+import { readDefault } from './avro-defaults.ts'
 import { nameLengthMax } from './avro-limits.ts'
 import { describeValue } from './avro-messages.ts'
 import { printStructure } from './avro-printer.ts'
@@ -62,8 +62,8 @@ interface Scope {
 
 export interface AvroDocument {
   readonly root: AvroType
-  /** The full names of the types that this text defines, as opposed to its references. */
-  readonly localNames: ReadonlySet<string>
+  /** The types that this text defines, as opposed to its references, by full name. */
+  readonly localTypes: ReadonlyMap<string, NamedType>
   readonly hasForwardReferences: boolean
 }
 
@@ -93,13 +93,10 @@ class AvroParser {
   parse(json: JsonValue): AvroDocument {
     this.#declare(json, '', 'the schema')
     const root = this.#type(json, { namespace: '', location: 'the schema', depth: 0 })
-    if (this.#isStrict) {
-      this.#validateRedefinitions()
-      validateDefaults(this.#declaredByName.values())
-    }
+    if (this.#isStrict) this.#validateRedefinitions()
     return {
       root,
-      localNames: new Set(this.#declaredByName.keys()),
+      localTypes: this.#declaredByName,
       hasForwardReferences: this.#hasForwardReferences,
     }
   }

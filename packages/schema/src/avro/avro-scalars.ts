@@ -12,7 +12,9 @@ const decimalBytesMax = 420
 const dayMs = 86_400_000
 /** The range of `Date` extends this far from 1970. */
 const dateMsMax = 100_000_000 * dayMs
-const timestampPattern = /^([\d+-]{10,13})T(\d\d:\d\d:\d\d)(?:\.(\d{1,9}))?(Z|[+-]\d\d:\d\d)?$/
+/** Databases export a space instead of the T, and offsets such as +0000 and +00. */
+const timestampPattern =
+  /^([\d+-]{10,13})[T ](\d\d:\d\d:\d\d)(?:\.(\d{1,9}))?(Z|([+-]\d\d)(?::?(\d\d))?)?$/i
 
 interface TimestampForm {
   /** The number of digits after the decimal point of the seconds. */
@@ -111,9 +113,10 @@ export function integerFromJson(value: JsonValue, type: Scalar): bigint | null {
   const timestamp = timestampOf(type)
   if (timestamp === null) return null
   const { digits, isLocal } = timestamp
-  const [, date = '', time, fraction = '', zone] = timestampPattern.exec(value) ?? []
+  const [, date = '', time, fraction = '', zone, hours = '+00', minutes = '00'] =
+    timestampPattern.exec(value) ?? []
   if (parseDate(date) === null || isLocal !== (zone === undefined)) return null
-  const timeMs = Date.parse(`${date}T${time}${zone ?? 'Z'}`)
+  const timeMs = Date.parse(`${date}T${time}${hours}:${minutes}`)
   if (Number.isNaN(timeMs) || /[1-9]/.test(fraction.slice(digits))) return null
   const units = BigInt(fraction.slice(0, digits).padEnd(digits, '0'))
   return checkRange(BigInt(timeMs / 1000) * 10n ** BigInt(digits) + units, type.kind)

@@ -9,6 +9,7 @@ import {
 import { createContainerCounter } from '../json-text.ts'
 import { findIncompatibilities } from './avro-compatibility.ts'
 import { decodeAvro } from './avro-decoder.ts'
+import { validateDefaults } from './avro-defaults.ts'
 import { encodeAvro } from './avro-encoder.ts'
 import { describeValue } from './avro-messages.ts'
 import { type AvroDocument, parseDocument } from './avro-parser.ts'
@@ -55,11 +56,16 @@ export function parseAvro({ text, references, isRegistered = false }: SchemaSour
 class AvroSchema implements ParsedAvro {
   readonly type = 'AVRO'
   readonly #root: AvroType
-  readonly #isLocal: (type: NamedType) => boolean
+  readonly #localTypes: AvroDocument['localTypes']
+  readonly #isLocal = (type: NamedType): boolean => this.#localTypes.has(type.fullName)
 
-  constructor({ root, localNames }: AvroDocument) {
+  constructor({ root, localTypes }: AvroDocument) {
     this.#root = root
-    this.#isLocal = type => localNames.has(type.fullName)
+    this.#localTypes = localTypes
+  }
+
+  validateDefaults(): void {
+    validateDefaults(this.#localTypes.values())
   }
 
   canonical(): string {

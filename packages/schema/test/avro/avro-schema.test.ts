@@ -11,6 +11,7 @@ import {
   single,
 } from '@trimaran/test-support/schema/avro/avro-builders'
 import { generateSchema } from '@trimaran/test-support/schema/avro/avro-generator'
+import { SchemaError } from '../../src/format.ts'
 
 test('accepts a BOM, CRLF and comments', () => {
   const text = '\uFEFF/* License */\r\n{ // key\r\n"type": "string" }\r\n'
@@ -121,15 +122,22 @@ test.each([
   ['invalid name "1x"', fixed(1, { namespace: 'a.1x' })],
   ['redefines the type Order', single(record([]))],
   ['"C" is not a symbol of enum E', enumOf('AB', { default: 'C' })],
-  ['field Order.a (null) is not a valid string', single('string', { default: null })],
-  ['(2147483648) is not a valid int', single('int', { default: 2 ** 31 })],
-  ['is not a valid record Order', single('Order', { default: {} })],
   ['the "order" of field Order.a', single('int', { order: 'up' })],
   ['the "aliases" of field Order.a', single('int', { aliases: 'b' })],
   ['needs a type name', { type: { type: 'int' } }],
 ])('rejects only in a new schema: %s', (message, schema) => {
   expect(() => parse(schema)).toThrow(message)
   expect(parse(schema, { isRegistered: true }).type).toBe('AVRO')
+})
+
+test.each([
+  ['field Order.a (null) is not a valid string', single('string', { default: null })],
+  ['(2147483648) is not a valid int', single('int', { default: 2 ** 31 })],
+  ['is not a valid record Order', single('Order', { default: {} })],
+])('rejects a default only on request: %s', (message, schema) => {
+  const parsed = parse(schema)
+  expect(() => parsed.validateDefaults()).toThrow(message)
+  expect(() => parsed.encode('{}')).toThrow(SchemaError)
 })
 
 test('limits nesting to 100 types', () => {
@@ -156,13 +164,15 @@ test('defaults that expand exponentially are validated once', () => {
     const fields = ['a', 'b'].map(name => field(name, `T${at}`, { default: {} }))
     types.push(record(fields, { name: `T${at + 1}` }))
   }
+  parse(types).validateDefaults()
   expect(parse(types).canonical()).toBe(JSON.stringify(types))
 })
 
 test('limits backtracking in defaults', () => {
   const value = JSON.parse(`${'{"a":'.repeat(60)}1${'}'.repeat(60)}`)
   const union = ['Order', { ...single(['Order', 'B']), name: 'B' }]
-  expect(() => parse(single(union, { default: value }))).toThrow('more than 2000000 steps')
+  const parsed = parse(single(union, { default: value }))
+  expect(() => parsed.validateDefaults()).toThrow('more than 2000000 steps')
 })
 
 test('a default that overflows a double stays a number', () => {
