@@ -66,7 +66,7 @@ export async function metricRegions(): Promise<Regions> {
     { nodeId: 2, state: 'connected', outageMs: 0, roundTripMs: 1, reconnectionCount: 0 },
   ])
   const families = [...(await scrapeSampleNode()).values(), ...readPrometheusText(links).values()]
-    .filter(({ name, help }) => !linuxOnly.test(name) && !help.startsWith('Alias of'))
+    .filter(({ name, help }) => !linuxOnly.test(name) && !/^(Alias|Buckets) of /.test(help))
     .toSorted((a, b) => (a.name < b.name ? -1 : 1))
   return Object.fromEntries(
     Array.from(Map.groupBy(families, regionOf), ([region, members]) => [

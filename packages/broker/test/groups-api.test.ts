@@ -142,6 +142,9 @@ test('metrics count the groups of this broker by state, and the partitions that 
   await cluster.clock.run(20)
   expect(text()).toContain(`${bean}_numgroups 1\n`)
   expect(text()).toContain('group_coordinator_metrics_group_count{protocol="classic"} 1\n')
+  // These are the values of the tag in Kafka 4.4's GroupCoordinatorMetrics.
+  expect(text()).toContain('_consumer_group_count{state="Stable"} 0\n')
+  expect(text()).toContain('_streams_group_count{state="NotReady"} 0\n')
   expect(text()).toContain(`${bean}_numgroupscompletingrebalance 1\n`)
   expect(text()).toContain(`${bean}_numgroupsstable 0\n`)
 })

@@ -27,11 +27,11 @@ test('a histogram counts cumulatively and never loses a slow request', () => {
   const lines = registry.prometheusText().split('\n')
   const name = 'kafka_network_requestmetrics_totaltimems'
   expect(lines).toContain(`# HELP ${name} Handling, ms`)
-  expect(lines).toContain(`${name}_bucket{request="Fetch",le="0.0625"} 0`)
-  expect(lines).toContain(`${name}_bucket{request="Fetch",le="0.25"} 1`)
-  expect(lines).toContain(`${name}_bucket{request="Fetch",le="4"} 3`)
-  expect(lines).toContain(`${name}_bucket{request="Fetch",le="32768"} 3`)
-  expect(lines).toContain(`${name}_bucket{request="Fetch",le="+Inf"} 4`)
+  expect(lines).toContain(`${name}_histogram_bucket{request="Fetch",le="0.0625"} 0`)
+  expect(lines).toContain(`${name}_histogram_bucket{request="Fetch",le="0.25"} 1`)
+  expect(lines).toContain(`${name}_histogram_bucket{request="Fetch",le="4"} 3`)
+  expect(lines).toContain(`${name}_histogram_bucket{request="Fetch",le="32768"} 3`)
+  expect(lines).toContain(`${name}_histogram_bucket{request="Fetch",le="+Inf"} 4`)
   expect(lines).toContain(`${name}_sum{request="Fetch"} 90008.2`)
   expect(lines).toContain(`${name}_count{request="Fetch"} 4`)
 })
@@ -78,6 +78,8 @@ test('the parser of these tests rejects invalid Prometheus text', () => {
     ['not a sample', `${head}gauge\na_b{x=y} 1\n`],
     ['not a sample', `${head}gauge\na_b undefined\n`],
     ['outside of its family', `${head}gauge\nc 1\n`],
+    ['outside of its family', `${head}histogram\na_b{quantile="0.5"} 1\n`],
+    ['outside of its family', `${head}summary\na_b_bucket{le="1"} 1\n`],
     ['a series twice', `${head}gauge\na_b 1\na_b 2\n`],
     ['not cumulative', `${head}histogram\n${buckets}a_b_sum 1\na_b_count 2\n`],
     ['not the count', `${head}histogram\na_b_bucket{le="+Inf"} 2\na_b_sum 1\na_b_count 3\n`],

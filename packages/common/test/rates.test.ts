@@ -1,5 +1,6 @@
 import { runToCompletion } from '../src/scheduling/steps.ts'
 import { expect, test } from 'vitest'
+import { readPrometheusText } from '../src/testing/prometheus-text.ts'
 import {
   bean,
   Histogram,
@@ -66,4 +67,20 @@ test('a registry keeps rates and percentiles only for metrics that were used', (
   runToCompletion(registry.sampleInSteps(() => 5_000))
   expect(registry.meterOf(name)?.oneMinuteRate).toBe(10)
   expect(registry.prometheusText()).toContain('kafka_server_x_timems{of="a",quantile="0.50"} 3\n')
+})
+
+test("quantiles are a summary under Kafka's name, and buckets are a family of their own", () => {
+  const registry = new MetricsRegistry()
+  const time = registry.histogram(bean('kafka.server', 'X', 'TimeMs', 'Time'), timeBounds)
+  runToCompletion(registry.sampleInSteps(() => 0))
+  time.record(3)
+  runToCompletion(registry.sampleInSteps(() => 5_000))
+  const name = 'kafka_server_x_timems'
+  const families = [...readPrometheusText(registry.prometheusText()).values()]
+  expect(
+    families.map(({ kind, samples }) => [kind, ...new Set(samples.map(each => each.name))]),
+  ).toEqual([
+    ['summary', `${name}_sum`, `${name}_count`, name],
+    ['histogram', ...['bucket', 'sum', 'count'].map(part => `${name}_histogram_${part}`)],
+  ])
 })

@@ -6,9 +6,9 @@ tests:
   - name: a group is not ready for twenty minutes, and its coordinator moves meanwhile
     interval: 1m
     input_series:
-      - series: kafka_server_group_coordinator_metrics_streams_group_count{state="not_ready", job="a", instance="1"}
+      - series: kafka_server_group_coordinator_metrics_streams_group_count{state="NotReady", job="a", instance="1"}
         values: 1x9 0x20
-      - series: kafka_server_group_coordinator_metrics_streams_group_count{state="not_ready", job="a", instance="2"}
+      - series: kafka_server_group_coordinator_metrics_streams_group_count{state="NotReady", job="a", instance="2"}
         values: 0x10 1x8 0x10
     alert_rule_test:
       - { eval_time: 4m, alertname: TrimaranStreamsGroupNotReady, exp_alerts: [] }
@@ -25,7 +25,7 @@ tests:
   - name: two applications start, and each waits a minute for its internal topics
     interval: 1m
     input_series:
-      - series: kafka_server_group_coordinator_metrics_streams_group_count{state="not_ready", job="a"}
+      - series: kafka_server_group_coordinator_metrics_streams_group_count{state="NotReady", job="a"}
         values: 1 1 0x3 1 1 0x20
     alert_rule_test:
       - { eval_time: 6m, alertname: TrimaranStreamsGroupNotReady, exp_alerts: [] }

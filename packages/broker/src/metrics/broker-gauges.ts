@@ -245,12 +245,8 @@ function registerGroupCounts(registry: MetricsRegistry, status: Scan<GroupStatus
       `Number of ${protocol} groups on this broker, by state`,
     )
     for (const state of groupStatesByProtocol[protocol]) {
-      const labels = { state: state.replace(/\B[A-Z]/, '_$&').toLowerCase() }
-      registry.gauge(
-        byState,
-        scannedGauge(status, ({ groups }) => groups[protocol][state] ?? 0),
-        labels,
-      )
+      const inState = scannedGauge(status, ({ groups }) => groups[protocol][state] ?? 0)
+      registry.gauge(byState, inState, { state })
     }
   }
 }

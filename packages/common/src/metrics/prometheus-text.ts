@@ -49,7 +49,8 @@ function namesOf(family: Family): FamilyNames {
       header: headerText(alias, isTyped ? kind : 'untyped', `Alias of ${name}`),
     }
   })
-  const names = { name, header: headerText(name, kind, family.name.help), aliases }
+  const header = headerText(name, kind === 'histogram' ? 'summary' : kind, family.name.help)
+  const names = { name, header, aliases }
   familyNames.set(family, names)
   return names
 }
@@ -69,17 +70,28 @@ export function* writeFamilies(
   }
 }
 
+/**
+ * Kafka's dashboards query quantiles under Kafka's name. Only a summary may have them, so the
+ * buckets are a second family.
+ */
 function* writeHistograms(write: WriteText, family: Family): Steps {
   const { name } = namesOf(family)
-  for (const [key, { metric, recent }] of Array.from(family.series)) {
+  const series = Array.from(family.series)
+  for (const [key, { metric, recent }] of series) {
     yield
-    write(bucketsText(name, key, metric as Histogram))
+    write(totalsText(name, key, metric as Histogram))
     if (recent === null) continue
     const labelPrefix = key === '' ? '' : `${key},`
     for (const [text, fraction] of quantiles)
       write(
         `${name}{${labelPrefix}quantile="${text}"} ${roundQuantile(recent.quantile(fraction))}\n`,
       )
+  }
+  const histogramName = `${name}_histogram`
+  write(headerText(histogramName, 'histogram', `Buckets of ${name}`))
+  for (const [key, { metric }] of series) {
+    yield
+    write(bucketsText(histogramName, key, metric as Histogram))
   }
 }
 
@@ -132,8 +144,11 @@ function* writeSamples(
   }
 }
 
-export const headerText = (name: string, kind: MetricKind | 'untyped', help: string): string =>
-  `${help === '' ? '' : `# HELP ${name} ${help}\n`}# TYPE ${name} ${kind}\n`
+export const headerText = (
+  name: string,
+  kind: MetricKind | 'summary' | 'untyped',
+  help: string,
+): string => `${help === '' ? '' : `# HELP ${name} ${help}\n`}# TYPE ${name} ${kind}\n`
 
 /** Returns the Prometheus text of a histogram that has no Kafka bean name. */
 export const histogramText = (name: string, help: string, histogram: Histogram): string =>
@@ -147,12 +162,11 @@ function bucketsText(name: string, labels: string, histogram: Histogram): string
     cumulativeCount += histogram.counts[bucket] as number
     text += `${prefix}${histogram.upperBoundOf(bucket)}"} ${cumulativeCount}\n`
   }
-  return (
-    `${text}${prefix}+Inf"} ${histogram.count}\n` +
-    `${name}_sum${withBraces(labels)} ${histogram.sum}\n` +
-    `${name}_count${withBraces(labels)} ${histogram.count}\n`
-  )
+  return `${text}${prefix}+Inf"} ${histogram.count}\n${totalsText(name, labels, histogram)}`
 }
+
+const totalsText = (name: string, labels: string, { sum, count }: Histogram): string =>
+  `${name}_sum${withBraces(labels)} ${sum}\n${name}_count${withBraces(labels)} ${count}\n`
 
 export const withBraces = (text: string): string => (text === '' ? '' : `{${text}}`)
 

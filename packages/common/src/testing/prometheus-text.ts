@@ -5,7 +5,7 @@ export interface Sample {
 }
 export interface PrometheusFamily {
   readonly name: string
-  readonly kind: 'counter' | 'gauge' | 'histogram' | 'untyped'
+  readonly kind: 'counter' | 'gauge' | 'histogram' | 'summary' | 'untyped'
   readonly help: string
   readonly samples: readonly Sample[]
 }
@@ -13,9 +13,7 @@ export interface PrometheusFamily {
 /**
  * Parses the Prometheus text format (0.0.4), more strictly than the specification: each family has
  * one HELP and one TYPE before its samples, counters end in `_total`, and histogram buckets are
- * cumulative and end at the count. A histogram may also have `quantile` samples under its own name,
- * which Prometheus accepts and Kafka dashboards query. Throws an error that quotes the invalid
- * line.
+ * cumulative and end at the count. Throws an error that quotes the invalid line.
  */
 export function readPrometheusText(text: string): Map<string, PrometheusFamily> {
   const families = new Map<string, PrometheusFamily & { readonly samples: Sample[] }>()
@@ -26,7 +24,8 @@ export function readPrometheusText(text: string): Map<string, PrometheusFamily> 
   for (const line of text.split('\n').slice(0, -1)) {
     const invalid = (problem: string): Error => new Error(`${problem}: ${line}`)
     const [, helpName, helpText] = /^# HELP ([a-z_][a-z0-9_]*) (\S.*)$/.exec(line) ?? []
-    const [, typeName, kind] = /^# TYPE (\S+) (counter|gauge|histogram|untyped)$/.exec(line) ?? []
+    const [, typeName, kind] =
+      /^# TYPE (\S+) (counter|gauge|histogram|summary|untyped)$/.exec(line) ?? []
     if (helpName !== undefined) {
       help = [helpName, helpText as string]
     } else if (typeName !== undefined) {
@@ -38,10 +37,7 @@ export function readPrometheusText(text: string): Map<string, PrometheusFamily> 
     } else {
       const sample = readSample(line)
       if (sample === null) throw invalid('not a sample')
-      const isPart = family?.kind === 'histogram' && !sample.labels.has('quantile')
-      const suffix = isPart ? /_(?:bucket|sum|count)$/ : /$/
-      if (family === null || sample.name.replace(suffix, '') !== family.name)
-        throw invalid('outside of its family')
+      if (family === null || !belongsTo(family, sample)) throw invalid('outside of its family')
       const key = line.slice(0, line.lastIndexOf(' '))
       if (seen.has(key)) throw invalid('a series twice')
       seen.add(key)
@@ -50,6 +46,14 @@ export function readPrometheusText(text: string): Map<string, PrometheusFamily> 
   }
   for (const each of families.values()) if (each.kind === 'histogram') checkHistogram(each)
   return families
+}
+
+function belongsTo(family: PrometheusFamily, { name, labels }: Sample): boolean {
+  const hasSuffix = (...suffixes: string[]): boolean =>
+    suffixes.some(suffix => name === family.name + suffix)
+  if (family.kind === 'histogram') return hasSuffix('_bucket', '_sum', '_count')
+  if (family.kind === 'summary' && !labels.has('quantile')) return hasSuffix('_sum', '_count')
+  return name === family.name
 }
 
 function readSample(line: string): Sample | null {
@@ -72,7 +76,7 @@ function readSample(line: string): Sample | null {
  */
 function checkHistogram({ name, samples }: PrometheusFamily): void {
   const series = new Map<string, Sample[]>()
-  for (const sample of samples.filter(each => !each.labels.has('quantile'))) {
+  for (const sample of samples) {
     const others = [...sample.labels].filter(([label]) => label !== 'le')
     const key = JSON.stringify(others)
     series.set(key, [...(series.get(key) ?? []), sample])
