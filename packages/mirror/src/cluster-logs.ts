@@ -46,12 +46,22 @@ export const leadershipOf = ({ brokers, topics }: Metadata): string =>
     .sort()
     .join()
 
+class ThrottledError extends RetriableError {
+  constructor(side: Side) {
+    super(
+      `The ${side} returns no records, because this user exceeds its consumer_byte_rate quota. Raise that quota.`,
+      true,
+    )
+  }
+}
+
 export class ClusterLogs {
   readonly client: ClusterClient
   readonly side: Side
   /** The expected ID of each topic, by name. It is zero if the source had no topic IDs. */
   readonly topicIds: ReadonlyMap<string, string>
   #leaders: Promise<Map<string, Leader>> | null = null
+  #fetchCount = 0
 
   constructor(client: ClusterClient, side: Side, mirrors: readonly TopicIds[]) {
     this.client = client
@@ -166,15 +176,30 @@ export class ClusterLogs {
     return byPartition(found)
   }
 
-  async #fetch({ topic, partition }: AssignedPartition, fetchOffset: number) {
+  /** Concurrent fetches compete for a quota, so one gives up only if none of them is served. */
+  async #fetch(partition: AssignedPartition, fetchOffset: number) {
+    for (;;) {
+      const countBefore = this.#fetchCount
+      try {
+        return await this.#fetchUntilTimeout(partition, fetchOffset)
+      } catch (error) {
+        if (!(error instanceof ThrottledError) || this.#fetchCount === countBefore) throw error
+      }
+    }
+  }
+
+  async #fetchUntilTimeout({ topic, partition }: AssignedPartition, fetchOffset: number) {
     const fetches = [{ topic, partition, fetchOffset }]
-    const [fetched] = await this.requestLeaders(fetches, async (leader, led) =>
-      (await requestRecords(leader, led, fetchLimits)).map(each => {
+    const [fetched] = await this.requestLeaders(fetches, async (leader, led) => {
+      const results = await requestRecords(leader, led, fetchLimits)
+      if (results.length === 0) throw new ThrottledError(this.side)
+      return results.map(each => {
         // A new leader's high watermark can be too low at first, which must not look like a gap.
         const isBehind = each.errorCode === errorCodes.NONE && each.lastStableOffset <= fetchOffset
         return isBehind ? { ...each, errorCode: errorCodes.OFFSET_NOT_AVAILABLE } : each
-      }),
-    )
+      })
+    })
+    this.#fetchCount++
     return { bytes: fetched!.records ?? new Uint8Array(), aborted: fetched!.abortedTransactions }
   }
 
