@@ -79,6 +79,9 @@ export const mirror = commandGroup('mirror', 'copy a running Kafka cluster, keep
     description: 'fence the source, finish the copy, move the groups and make the topics writable',
     options: {
       ...cutoverOptions,
+      '--leave-behind <name>': repeatable(
+        'accept that a topic without a mirror stays on the source; may be a prefix that ends in *',
+      ),
       '--allow-running-producers': 'fence the source even if it is still receiving records',
       '--quiet-period <seconds>': wholeNumber(
         'how long the source must receive no records before it is fenced; 5 by default',
@@ -102,6 +105,7 @@ export const mirror = commandGroup('mirror', 'copy a running Kafka cluster, keep
         sourceFenced: lost,
         sourceRegistry: unused,
         allowStopped: sourceLost !== true && 'without --source-lost',
+        leaveBehind: unused,
         allowRunningProducers: unused,
         quietPeriod: unused || (allowRunningProducers === true && 'with --allow-running-producers'),
       }

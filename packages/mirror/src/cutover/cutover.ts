@@ -18,6 +18,8 @@ import { type CutoverTopic, type TopicChange, withChange, withDetails } from './
 export interface CutoverOptions extends SchemaAccess {
   /** Names, or prefixes that end in `*`. The default is every topic in a suitable state. */
   readonly topics?: readonly string[] | undefined
+  /** Names or prefixes of the source's topics that have no mirror, and are to stay there. */
+  readonly leaveBehind?: readonly string[] | undefined
   /** Requests consent to the described changes on the source. */
   readonly confirm: (changes: readonly string[]) => Promise<boolean>
   /** Accepts groups that also have offsets for topics that stay on the other cluster. */

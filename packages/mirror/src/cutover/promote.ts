@@ -105,7 +105,8 @@ const promotion: Procedure = {
       )
   },
   async checkReadiness({ context, topics }, options) {
-    const scope = { topics: namesOf(topics), patterns: options.topics, isPromoting: true }
+    const { topics: patterns, leaveBehind: exclude } = options
+    const scope = { topics: namesOf(topics), patterns, exclude, isPromoting: true }
     rejectIfBlocked(await checkReadiness(context, scope), context)
   },
   async blockWrites(cutover, { bounds }, options, producers) {

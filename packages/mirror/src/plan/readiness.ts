@@ -3,6 +3,7 @@ import { type PartitionWithLeader, partitionsWithLeaders } from '@trimaran/admin
 import { formatKafkaError } from '@trimaran/client'
 import { formatList } from '@trimaran/common/format'
 import {
+  planError,
   type PlanIssue,
   planNote,
   planWarning,
@@ -88,8 +89,8 @@ async function* checkUnmirrored(context: MirrorContext, scope: ReadinessScope) {
   const { source } = context
   const { left, finished } = await divideUnselected(context, scope)
   if (left.length > 0)
-    yield planWarning(
-      `These topics are not being mirrored, and stay on the source: ${listNames(left)}. To copy them, pass them to "trimaran mirror run" with --topic.`,
+    yield (scope.isPromoting ? planError : planWarning)(
+      `These topics are not being mirrored, and would stay on the source: ${listNames(left)}. To copy them, pass them to "trimaran mirror run" with --topic. To promote without them, name them with --leave-behind.`,
     )
   // The target does not report the source of a finished mirror, so only the fence identifies it.
   const configs = await source.retry(() => readConfigs(source, finished))

@@ -206,11 +206,17 @@ test('without a terminal, the command changes the source only with --yes', async
   expect(await source.overrides()).toEqual({})
 })
 
-test('it warns about matching topics that have no mirror', async () => {
-  const { name, source, context, options, events } = await mirrored()
-  await source.cluster.createTopic({ name: `${name}.forgotten` })
-  await promote(context, { ...options, topics: [`${name}*`] })
-  expect(events.join()).toContain(`stay on the source: ${name}.forgotten.`)
+test('a matching topic without a mirror must be named before the source is fenced', async () => {
+  const { name, source, context, options, state } = await mirrored()
+  for (const suffix of ['forgotten', 'retired'])
+    await source.cluster.createTopic({ name: `${name}.${suffix}` })
+  const leaving = leaveBehind => promote(context, { ...options, topics: [`${name}*`], leaveBehind })
+  await expect(leaving([`${name}.retired`])).rejects.toThrow(
+    `stay on the source: ${name}.forgotten.`,
+  )
+  expect([await state(), await source.overrides()]).toEqual(['mirroring', {}])
+  await leaving([`${name}.*`])
+  expect(await state()).toBe('promoted')
 })
 
 /** Returns a function that commits the transaction. */

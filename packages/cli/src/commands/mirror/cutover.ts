@@ -82,6 +82,7 @@ async function moveTopics(options: Options, { isBack }: { isBack: boolean }): Pr
 }
 
 type PromoteOptions = Omit<Options, 'breakLock'> & {
+  readonly leaveBehind: readonly string[]
   readonly sourceLost?: boolean
   readonly allowStopped?: boolean
 }
