@@ -114,7 +114,7 @@ async function recordMirrorLag(client: ClusterClient): Promise<void> {
     const topics = [{ ...mirror, expectedRevision, state }]
     await client.request(privateApis.alterMirrors, { validateOnly: false, topics })
   }
-  const metadata = JSON.stringify({ sourceEndOffset: 1, copiedOffset: 0 })
+  const metadata = JSON.stringify({ sourceEndOffset: 1, copiedOffset: 0, schemasAtMs: 0 })
   await client.request(privateApis.commitMirrorOffsets, {
     groupId: '__trimaran_mirror_observations',
     isShareGroup: false,

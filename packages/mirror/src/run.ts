@@ -8,8 +8,9 @@ import { type MirrorPlan, planMirror } from './plan/plan.ts'
 import { prepareTarget } from './plan/prepare.ts'
 import { namesOf } from './rejection.ts'
 import { recordSchemaCopy } from './schemas.ts'
+import { readObservations } from './standby/observations.ts'
 import { Standby, type StandbyOptions } from './standby/standby.ts'
-import { findDeleted, requireConfirmed } from './target-state.ts'
+import { describeMirrors, findDeleted, requireConfirmed } from './target-state.ts'
 
 interface RunOptions extends StandbyOptions {
   readonly bytesPerSecond?: number | undefined
@@ -71,10 +72,25 @@ async function planRun(context: MirrorContext, options: RunOptions): Promise<Mir
   return reduced
 }
 
+/** Only then does the target export the age of its schemas, so that an alert reports a fault. */
+async function hasCopiedSchemas({ target }: MirrorContext): Promise<boolean> {
+  const mirrors = (await describeMirrors(target)).filter(each => each.state === 'mirroring')
+  const partitions = mirrors.map(({ name }) => ({ topic: name, partition: 0 }))
+  return (await readObservations(target, partitions)).some(each => each.schemasAtMs !== null)
+}
+
 export async function runMirror(context: MirrorContext, options: RunOptions): Promise<CopyResult> {
   const { bytesPerSecond, untilCaughtUp = false, schemas } = options
   const followNewTopics = options.followNewTopics && !untilCaughtUp
-  const plan = await planRun(context, { ...options, followNewTopics })
+  const isContinuous = !untilCaughtUp
+  // A running copier only reports a fault of the registries, so one must not prevent a restart.
+  const resumesSchemas = isContinuous && schemas !== undefined && (await hasCopiedSchemas(context))
+  const plan = await planRun(context, {
+    ...options,
+    followNewTopics,
+    isContinuous,
+    ...(resumesSchemas && { schemas: undefined, skipSchemas: true }),
+  })
   const gaps = new Set(options.acceptedGaps)
   if (!plan.issues.some(each => each.blocksCopy)) requireKnownPartitions(plan, gaps)
   await prepareTarget(context, plan)
@@ -92,7 +108,7 @@ export async function runMirror(context: MirrorContext, options: RunOptions): Pr
   )
   let outcome: CopyResult['outcome'] | null
   try {
-    await standby.start()
+    await standby.start({ resumesSchemas })
     outcome = await copier.run(() => outcomeOf(copier, untilCaughtUp))
     if (outcome === 'caught-up' || outcome === 'stopped') await standby.finish()
   } finally {

@@ -21,10 +21,23 @@ export interface SchemaHooks {
   readonly afterWrites?: () => Promise<void>
 }
 
+export interface SchemaCopyOptions extends Partial<SchemaHooks> {
+  /** Copies the other subjects if some conflict, instead of rejecting the whole pass. */
+  readonly skipsConflicts?: boolean
+}
+
+export interface SchemaCopyResult {
+  /** Describes the subjects that were skipped. */
+  readonly skipped: readonly string[]
+}
+
 export interface SchemaAccess {
   /** Copies in the direction of the command. `check` writes nothing. */
   readonly schemas?:
-    | { check(): Promise<SchemaCheck>; copy(hooks?: Partial<SchemaHooks>): Promise<unknown> }
+    | {
+        check(): Promise<SchemaCheck>
+        copy(options?: SchemaCopyOptions): Promise<SchemaCopyResult>
+      }
     | undefined
   readonly skipSchemas?: boolean | undefined
 }

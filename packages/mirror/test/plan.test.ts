@@ -49,6 +49,18 @@ function decide({ source, target, mirror, brokerCount = 3, options } = {}) {
 }
 
 describe('the decision', () => {
+  test.each([{ firstBatches: ['denied'] }, { configs: null }])(
+    'a permission that was revoked on one topic does not stop a restart: %j',
+    source => {
+      const blocksCopy = facts =>
+        withoutNotes(decide({ source, ...facts })).map(each => each.blocksCopy)
+      const options = { isContinuous: true }
+      expect(blocksCopy({ mirror: {}, options })).toEqual([false])
+      expect(blocksCopy({ mirror: {} })).toEqual([true])
+      expect(blocksCopy({ options })).toEqual([true])
+    },
+  )
+
   test.each([
     ['nonEmptyTarget', 'delete it', { target: { hasRecords: true } }],
     ['target', 'more partitions', { target: { partitionCount: 3, replicationFactor: 3 } }],
@@ -184,6 +196,27 @@ describe('configs', () => {
     const { configs, translations } = translateConfigs('orders', source)
     expect([configs, translations.length]).toEqual([{ [key]: expected }, 1])
     expect(diffConfigs('orders', source, overrides(configs))).toEqual({ changes: [], problems: [] })
+  })
+
+  const unlimited = '9223372036854775807'
+  const limits = (before, after) => ({
+    'message.timestamp.before.max.ms': before,
+    'message.timestamp.after.max.ms': after,
+  })
+
+  test.each([
+    ['2.8', {}, unlimited, limits(unlimited, unlimited)],
+    ['2.8', {}, '5000', limits('5000', '5000')],
+    ['3.9', limits(unlimited, '9000'), '5000', limits('5000', '9000')],
+    ['3.9', limits(unlimited, unlimited), unlimited, limits(unlimited, unlimited)],
+  ])("Kafka %s's timestamp limits apply on the target (%#)", (_, newKeys, difference, expected) => {
+    const source = [
+      ...defaults(newKeys),
+      ...overrides({ 'message.timestamp.difference.max.ms': difference }),
+    ]
+    expect(translateConfigs('orders', source)).toMatchObject({ configs: expected, droppedKeys: [] })
+    expect(Object.fromEntries(diffConfigs('orders', source, []).changes)).toEqual(expected)
+    expect(diffConfigs('orders', source, overrides(expected)).changes).toEqual([])
   })
 
   test('a flush setting that would turn off the default sync is copied only from a topic', () => {

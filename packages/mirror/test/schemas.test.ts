@@ -163,3 +163,29 @@ test('the way back keeps an IMPORT mode that it did not set, with a warning', as
     { level: 'info' },
   ])
 })
+
+test('a standby skips only a recreated subject and those that reference it', async () => {
+  const references = [{ name: 'Item', subject: 'item', version: 1 }]
+  await source.register('item', avro('Item'))
+  await copy()
+  const recreate = async registry => {
+    await registry.delete('item')
+    await registry.delete('item', { permanent: true })
+  }
+  await recreate(source)
+  await source.register('item', avro('Item', 'long'))
+  await source.register('order', avro('Order', 'Item', { references }))
+  await source.register('other', avro('Other'))
+  const before = await target.exportVersion('item', 1)
+  const { skipped } = await copy({ skipsConflicts: true })
+  expect(skipped).toEqual([
+    expect.stringMatching(/version 1 of item has ID 2, but ID 1.*copied: item, order\./),
+  ])
+  expect(await target.subjects()).toEqual(['item', 'other'])
+  expect(await target.exportVersion('item', 1)).toEqual(before)
+  await expect(copy()).rejects.toThrow('delete it permanently')
+
+  await recreate(target)
+  expect((await copy({ skipsConflicts: true })).skipped).toEqual([])
+  await expectEqualRegistries()
+})

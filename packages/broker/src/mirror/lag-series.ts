@@ -77,6 +77,12 @@ const topicFamilies: readonly PerItemGauge<TopicRow>[] = [
   },
 ]
 
+const schemasAge: PerItemGauge<number> = {
+  name: 'trimaran_mirror_schemas_age_seconds',
+  help: 'Time since all schemas were last copied; absent if they are not copied',
+  value: ageMs => ageMs / 1000,
+}
+
 const topicLabels = ({ topic }: { readonly topic: string | null }): string =>
   topic === null ? '' : labelText({ topic })
 const partitionLabels = (each: PartitionRow): string =>
@@ -129,6 +135,8 @@ export function* writeMirrorMetrics(
   const rows: TopicRow[] = []
   const total = newRow(null)
   let isCoordinator = true
+  // The registry is copied as a whole, by one of the copiers, so the latest copy counts.
+  let schemasAgeMs = Infinity
   for (const topic of topics) {
     yield
     if (!needsCopier(topic)) continue
@@ -139,6 +147,8 @@ export function* writeMirrorMetrics(
       if (observation === null) return void (isCoordinator = false)
       partitions.add({ topic: topic.name, partition, observation })
       for (const each of [row, total]) addTo(each, observation, nowMs)
+      const ageMs = observationAgeMs(observation.schemasAtMs, nowMs) ?? Infinity
+      schemasAgeMs = Math.min(schemasAgeMs, ageMs)
     })
     // The coordinator can also move during the scan, and incomplete sums would be wrong.
     if (!isCoordinator) return
@@ -147,4 +157,6 @@ export function* writeMirrorMetrics(
   // Ages cannot be summed, as `ItemSeries` would do above its limit.
   const shown = rows.length > limit.max ? [total] : rows
   yield* writePerItemGauges(write, topicFamilies, shown, topicLabels, limit)
+  if (schemasAgeMs < Infinity)
+    yield* writePerItemGauges(write, [schemasAge], [schemasAgeMs], () => '', limit)
 }

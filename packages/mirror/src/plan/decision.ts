@@ -16,6 +16,8 @@ import { isCopying, type TopicPatterns } from './selection.ts'
 export interface PlanOptions extends TopicPatterns, SchemaAccess {
   /** Accepts a source without topic IDs or leader epochs. */
   readonly acceptUnverifiedSource?: boolean | undefined
+  /** The copy runs until the promotion, so it can wait for a revoked permission to return. */
+  readonly isContinuous?: boolean | undefined
 }
 
 export interface PlannedTopic extends Pick<SourceTopic, 'name' | 'partitionCount'> {
@@ -42,6 +44,16 @@ const isEnabled = ({ configs }: TargetTopic, key: string): boolean =>
     ?.trim()
     .toLowerCase() === 'true'
 
+const awaitsPermissions = ({ planned }: Candidate, { isContinuous }: PlanOptions): boolean =>
+  isContinuous === true && planned.action === 'resume'
+
+function* findDenials({ source }: Candidate) {
+  if (source.firstBatches.includes('denied'))
+    yield 'The source user cannot fetch records. Grant it READ.'
+  if (source.configs === null)
+    yield 'The source user cannot read the retention settings. Grant it DESCRIBE_CONFIGS.'
+}
+
 function* findErrors(candidate: Candidate, options: PlanOptions): Generator<string, void, void> {
   const { source, target, mirror, planned } = candidate
   const isNew = mirror === undefined
@@ -67,15 +79,14 @@ function* findErrors(candidate: Candidate, options: PlanOptions): Generator<stri
     yield 'The source reports no topic IDs or no leader epochs, so a recreated or truncated topic could go unnoticed. Upgrade it to Kafka 2.8 or later, or pass --accept-unverified-source.'
   if (isSourceFenced)
     yield 'The source is fenced with max.message.bytes, so its real limit is unknown. Restore max.message.bytes and compression.type on the source.'
-  if (source.firstBatches.includes('denied'))
-    yield 'The source user cannot fetch records. Grant it READ.'
-  if (source.configs === null)
-    yield 'The source user cannot read the retention settings. Grant it DESCRIBE_CONFIGS.'
+  if (!awaitsPermissions(candidate, options)) yield* findDenials(candidate)
   if (target.configs === null && target.creationError === undefined)
     yield 'The target user cannot read topic configs. Grant it DESCRIBE_CONFIGS and ALTER_CONFIGS.'
 }
 
-function* findPromotionErrors({ source, mirror }: Candidate) {
+function* findPromotionErrors(candidate: Candidate, options: PlanOptions) {
+  const { source, mirror } = candidate
+  if (awaitsPermissions(candidate, options)) yield* findDenials(candidate)
   if (mirror !== undefined && !isSameTopic(mirror, source))
     yield 'The topic has another ID than when the mirror began, so the target may hold the only copy of its earlier records. Exclude it, or delete it on the target to copy the new topic.'
 }
@@ -128,7 +139,7 @@ export function decidePlan(
   })
   issues.push(
     ...collect(candidates, each => findErrors(each, options)).map(planError),
-    ...collect(candidates, findPromotionErrors).map(promotionError),
+    ...collect(candidates, each => findPromotionErrors(each, options)).map(promotionError),
     ...collect(candidates, findWarnings).map(planWarning),
   )
   return { topics: candidates.map(each => each.planned), issues }

@@ -24,6 +24,9 @@ export type Configs = readonly ConfigEntry[]
 
 export const minIsrKey = 'min.insync.replicas'
 
+const timestampLimitKeys = ['message.timestamp.before.max.ms', 'message.timestamp.after.max.ms']
+const unlimited = '9223372036854775807'
+
 /**
  * These decide which records a topic accepts and keeps. They are copied even if they have Kafka's
  * default, because any broker of the target could have another one.
@@ -36,8 +39,7 @@ const alwaysCopiedKeys = new Set([
   'min.compaction.lag.ms',
   'max.message.bytes',
   'message.timestamp.type',
-  'message.timestamp.after.max.ms',
-  'message.timestamp.before.max.ms',
+  ...timestampLimitKeys,
 ])
 
 /** Tiering, throttles and unclean election depend on the source's storage and brokers. */
@@ -64,6 +66,21 @@ export function configValue(configs: Configs, key: string): string | undefined {
 export const isFenced = (configs: Configs): boolean =>
   isFence(configValue(configs, 'max.message.bytes'))
 
+/**
+ * Kafka 3.6 split `message.timestamp.difference.max.ms` into two limits. Until 4.0, it still
+ * applies in place of each one that is unlimited.
+ */
+function withTimestampLimits(source: Configs): Configs {
+  const old = source.find(({ name }) => name === 'message.timestamp.difference.max.ms')
+  if (old === undefined) return source
+  const replaced = timestampLimitKeys.filter(
+    key => (configValue(source, key) ?? unlimited) === unlimited,
+  )
+  return source
+    .filter(each => each !== old && !replaced.includes(each.name))
+    .concat(replaced.map(name => ({ ...old, name })))
+}
+
 export function translateConfigs(topic: string, source: Configs) {
   const configs: Record<string, string> = {}
   const droppedKeys: string[] = []
@@ -71,7 +88,7 @@ export function translateConfigs(topic: string, source: Configs) {
   const translations: string[] = []
   /** The target keeps its current value of these keys. */
   const heldKeys = new Set(isFenced(source) ? Object.keys(fenceConfigs) : [])
-  for (const entry of source) {
+  for (const entry of withTimestampLimits(source)) {
     const { name, value, configSource } = entry
     const defaultValue = topicConfigs.get(name)?.defaultValue ?? value
     const isSet = configSource !== configSources.default || value !== defaultValue
@@ -96,7 +113,7 @@ export function translateConfigs(topic: string, source: Configs) {
 export function diffConfigs(topic: string, source: Configs, target: Configs) {
   const { configs, problems, heldKeys } = translateConfigs(topic, source)
   const overrides = target.filter(({ configSource }) => configSource === configSources.topic)
-  const changes = source
+  const changes = withTimestampLimits(source)
     .filter(({ name, value }) => isCopied(name) && value !== null && !heldKeys.has(name))
     .filter(({ name }) => configs[name] !== configValue(overrides, name))
     .map(({ name }): ConfigChange => [name, configs[name] ?? null])

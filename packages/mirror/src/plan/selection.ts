@@ -55,7 +55,9 @@ export function selectTopics(
     finished.has(name) && !topics.includes(name) ? 'moved' : 'names',
   )
   const skipped = all.filter(name => !isRequested(name) && !isInternal(name) && !finished.has(name))
-  const isUnmatched = (pattern: string): boolean => !all.some(name => matchesTopic(pattern, name))
+  // The plan reports a mirror whose source topic was deleted, and the others must still resume.
+  const known = all.concat(namesOf(mirrors.filter(isCopying)))
+  const isUnmatched = (pattern: string): boolean => !known.some(name => matchesTopic(pattern, name))
   const errors = topics.flatMap(pattern => {
     if (isInternal(pattern))
       return `${pattern} is an internal topic, whose records are valid only on the source. Remove it from --topic; the promotion copies group offsets.`

@@ -14,7 +14,7 @@ const attemptsMax = 3
 
 /**
  * Runs one pass, and returns the plan that it applied.
- * @throws Rejection before any change, if the registries conflict
+ * @throws Rejection before any change, if the registries conflict and `skipsConflicts` is not set
  */
 export async function copySchemas(copy: SchemaCopy): Promise<SchemaPlan> {
   for (let attempt = 1; ; attempt++) {

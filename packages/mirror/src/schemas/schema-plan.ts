@@ -9,7 +9,8 @@ import {
 } from '@trimaran/metadata/migration/plan-issues'
 import type { ExportedVersion, RegistryClient } from '@trimaran/registry/rest-client'
 import { listNames, Rejection } from '../rejection.ts'
-import type { SchemaCheck, SchemaHooks } from '../schemas.ts'
+import type { SchemaCheck, SchemaCopyOptions, SchemaCopyResult, SchemaHooks } from '../schemas.ts'
+import { findConflicts, withoutSubjects } from './conflicts.ts'
 import {
   forEachSubject,
   type Inventory,
@@ -18,14 +19,14 @@ import {
   versionName,
 } from './inventory.ts'
 
-export interface SchemaCopy extends SchemaHooks {
+export interface SchemaCopy extends SchemaHooks, Pick<SchemaCopyOptions, 'skipsConflicts'> {
   readonly from: RegistryClient
   readonly to: RegistryClient
   /** Only adds missing versions. `mirror back` must not delete or reconfigure anything. */
   readonly isAddOnly?: boolean
 }
 
-export interface SchemaPlan extends SchemaCheck {
+export interface SchemaPlan extends SchemaCheck, SchemaCopyResult {
   /** Referenced versions come first in `imports`, and last in `softDeletes`. */
   readonly imports: readonly ExportedVersion[]
   readonly softDeletes: readonly ExportedVersion[]
@@ -56,9 +57,12 @@ export async function planSchemas(copy: SchemaCopy): Promise<SchemaPlan> {
     )
   const modes = new Map<string | null, string | null>()
   await forEachSubject(scopes, async scope => modes.set(scope, await to.setting('mode', scope)))
-  const issues = await findConflicts(copy, inventory, existing)
-  const { imports, softDeletes } = planVersions(inventory, existing, isAddOnly, issues)
-  const configs = isAddOnly ? [] : planConfigs(inventory, existing, issues)
+  const conflicts = await findConflicts(copy, inventory, existing)
+  const copied = withoutSubjects(inventory, conflicts.subjects)
+  const skipped = copy.skipsConflicts === true ? conflicts.messages : []
+  const issues = copy.skipsConflicts === true ? [] : conflicts.messages.map(planError)
+  const { imports, softDeletes } = planVersions(copied, existing, isAddOnly, issues)
+  const configs = isAddOnly ? [] : planConfigs(copied, existing, issues)
   const changed = [
     ...[...imports, ...softDeletes].map(each => each.subject),
     ...configs.map(([scope]) => scope),
@@ -82,40 +86,13 @@ export async function planSchemas(copy: SchemaCopy): Promise<SchemaPlan> {
   const versions = formatCount(inventory.versions.size, 'version')
   const settings = formatCount(configs.length, 'compatibility setting')
   const summary = `Schemas: ${formatNumber(imports.length)} of ${versions} and ${settings} to copy.`
-  return { imports, softDeletes, configs, modes, issues: [...issues, planNote(summary)] }
+  return { imports, softDeletes, configs, modes, skipped, issues: [...issues, planNote(summary)] }
 }
 
 export const inImportMode = (modes: SchemaPlan['modes']): string[] =>
   [...modes].flatMap(([subject, mode]) => (subject !== null && mode === 'IMPORT' ? subject : []))
 
 const scopeName = (subject: string | null): string => subject ?? 'all subjects'
-
-async function findConflicts(
-  { from, to }: SchemaCopy,
-  inventory: Inventory,
-  existing: Inventory,
-): Promise<PlanIssue[]> {
-  const owners = new Map(
-    [...existing.versions.values()].map(each => [each.id, { ...each, registry: to }]),
-  )
-  const conflicts: string[] = []
-  for (const [name, version] of inventory.versions) {
-    const { id, content } = version
-    const owner = owners.get(id) ?? { ...version, registry: from }
-    owners.set(id, owner)
-    const existingId = existing.versions.get(name)?.id ?? id
-    // Registries print the same schema differently, so only a lookup proves a difference.
-    const isSame =
-      isDeepStrictEqual(owner.content, content) ||
-      (await owner.registry.lookUp(owner.subject, content, { deleted: true }))?.id === id
-    if (existingId !== id)
-      conflicts.push(`${name} has ID ${id}, but ID ${existingId} in the destination`)
-    else if (!isSame)
-      conflicts.push(`ID ${id} of ${name} also belongs to a different schema in ${owner.subject}`)
-  }
-  const message = `Schema IDs conflict, so records would be decoded with the wrong schema: ${listNames(conflicts)}. Copy to an empty registry, or keep using the current one and pass --skip-schemas.`
-  return conflicts.length === 0 ? [] : [planError(message)]
-}
 
 /** Returns the names of the versions and of all that they reference, dependencies first. */
 function withReferences(

@@ -37,7 +37,7 @@ export interface SourceComparison {
 
 const causes = {
   uncopied: (offset: number) =>
-    `the source has records from offset ${offset} on that the target lacks. Produce those that you need to the target`,
+    `the source has records from offset ${offset} on that the target lacks. Produce the committed ones that you need to the target. If the topic is compacted, skip the keys that the target has received since, or their old values replace the new ones`,
   truncated: (offset: number) =>
     `the source has lost records below offset ${offset} that the mirror had read`,
   recreated: () => 'the topic was deleted and created again on the source',

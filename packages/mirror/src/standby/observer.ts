@@ -13,7 +13,8 @@ import { readObservations, writeObservations } from './observations.ts'
 export interface CopierFacts {
   /** The copier's stops, by partition. It has ruled out lagging brokers and concurrent copiers. */
   readonly stops: ReadonlyMap<string, Stop>
-  readonly schemasAtMs: number | null
+  /** Null if the copier skips the schemas, and undefined until it has copied them completely. */
+  readonly schemasAtMs: number | null | undefined
 }
 
 /** Leaves out the unavailable partitions, which the copier reports. */
@@ -86,13 +87,16 @@ export async function observeSource(
     typeof stored !== 'string' &&
     ends.has(name) &&
     !stored.outdated.has(name)
-  const outdated = observed.map(each => each.route).filter(route => !isCurrent(route))
+  const outdated = observed
+    .map(each => each.route)
+    .filter(route => !isCurrent(route) || facts.schemasAtMs === undefined)
   const previous = await readObservations(target, outdated)
   const previousByName = new Map(outdated.map(({ name }, index) => [name, previous[index]!]))
   const updates = observed.map(({ route, position, stop }) => {
     const observation: MirrorObservation = {
-      ...(previousByName.get(route.name) ?? { ...noObservation, groupOffsetsAtMs }),
-      schemasAtMs: facts.schemasAtMs,
+      ...(previousByName.get(route.name) ?? noObservation),
+      ...(isCurrent(route) && { groupOffsetsAtMs }),
+      ...(facts.schemasAtMs !== undefined && { schemasAtMs: facts.schemasAtMs }),
       stop,
     }
     // The end of a truncated log says nothing about what the copy lacks.

@@ -8,10 +8,10 @@ import type { StoppedPartition } from '../copy/stops.ts'
 import { type CutoverTopic, withDetails } from '../cutover/details.ts'
 import type { PlanOptions } from '../plan/plan.ts'
 import { failureMessage } from '../requests.ts'
-import type { SchemaHooks } from '../schemas.ts'
+import type { SchemaCopyOptions, SchemaCopyResult } from '../schemas.ts'
 import { describeMirrors, MirrorConflictError } from '../target-state.ts'
 import { NewTopics } from './new-topics.ts'
-import { observeSource } from './observer.ts'
+import { type CopierFacts, observeSource } from './observer.ts'
 import { lockingHooks } from './schema-lock.ts'
 
 export interface StandbyOptions extends PlanOptions {
@@ -64,7 +64,7 @@ export class Standby {
   readonly #jobs: Job[] = []
   #loops: Promise<void>[] = []
   #isLooping = true
-  #schemasAtMs: number | null = null
+  #schemasAtMs: CopierFacts['schemasAtMs']
   /** A schema pass that has begun to write, and has subjects in IMPORT mode until it ends. */
   #schemaWrites: Promise<unknown> | null = null
 
@@ -76,12 +76,13 @@ export class Standby {
     this.#context = { ...context, signal, onEvent }
     this.#options = options
     this.#copy = copy
+    if (options.schemas === undefined) this.#schemasAtMs = null
   }
 
-  /** Completes one schema pass first, whose failure it throws. */
-  async start(): Promise<void> {
+  /** Unless it resumes the schemas, it completes one pass of them first, and throws its failure. */
+  async start({ resumesSchemas }: { readonly resumesSchemas: boolean }): Promise<void> {
     const { schemas } = this.#options
-    if (schemas !== undefined) await this.#copySchemas({})
+    if (schemas !== undefined && !resumesSchemas) await this.#copySchemas({})
     const add = (job: Omit<Job, 'warnings'>, firstDelayMs = 0): void => {
       this.#jobs.push({ ...job, warnings: new Set() })
       this.#loops.push(this.#repeat(this.#jobs.at(-1)!, firstDelayMs))
@@ -90,8 +91,8 @@ export class Standby {
     const slow = { intervalMs: 5000, pauseFactor: 4 }
     if (schemas !== undefined) {
       const onProgress = () => this.#context.signal.throwIfAborted()
-      const pass = () => this.#copySchemas({ onProgress })
-      add({ action: 'copy the schemas', ...slow, pass }, slow.intervalMs)
+      const pass = () => this.#copySchemas({ onProgress, skipsConflicts: true })
+      add({ action: 'copy the schemas', ...slow, pass }, resumesSchemas ? 0 : slow.intervalMs)
     }
     if (this.#options.followNewTopics === true) {
       const newTopics = new NewTopics(this.#context, this.#options)
@@ -182,13 +183,13 @@ export class Standby {
     return observeSource(this.#context, mirrors, { stops, schemasAtMs: this.#schemasAtMs })
   }
 
-  async #copySchemas(hooks: Partial<SchemaHooks>): Promise<readonly string[]> {
+  async #copySchemas(options: SchemaCopyOptions): Promise<readonly string[]> {
     const mirrors = await this.#mirroring()
     if (!isUndisturbed(mirrors)) return []
     const startedAtMs = this.#context.clock.wallMs()
     const { beforeWrite, afterWrites } = await lockingHooks(this.#context, mirrors)
-    const copying: Promise<unknown> = this.#options.schemas!.copy({
-      ...hooks,
+    const copying: Promise<SchemaCopyResult> = this.#options.schemas!.copy({
+      ...options,
       afterWrites,
       beforeWrite: subject => {
         this.#schemaWrites = copying
@@ -196,12 +197,14 @@ export class Standby {
       },
     })
     try {
-      await copying
-      this.#schemasAtMs = startedAtMs
+      const { skipped } = await copying
+      // The age of the schemas must keep growing while some are missing, because alerts use it.
+      if (skipped.length === 0) this.#schemasAtMs = startedAtMs
+      return skipped
     } catch (error) {
       // A promotion has begun, and copies the remaining schemas if it can.
       if (!(error instanceof MirrorConflictError)) throw error
+      return []
     }
-    return []
   }
 }

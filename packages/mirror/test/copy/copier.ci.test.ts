@@ -137,7 +137,10 @@ describe('the copier', { timeout: 60_000 }, () => {
     await from.createTopic({ name: 'u' })
     const running = run({
       topics: ['t', 'u'],
-      schemas: { check: async () => ({ issues: [] }), copy: () => to.deleteTopic('u') },
+      schemas: {
+        check: async () => ({ issues: [] }),
+        copy: () => to.deleteTopic('u').then(() => ({ skipped: [] })),
+      },
     })
     await expect(running).rejects.toThrow('Deleted on the target: u')
   })

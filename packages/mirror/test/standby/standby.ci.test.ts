@@ -172,6 +172,7 @@ test('run follows new topics and offsets, while a rejected topic and the schemas
     check: async () => ({ issues: [] }),
     async copy() {
       if (++copyCount > 1) throw new CliError('The registry is down.')
+      return { skipped: [] }
     },
   }
   start({ topics: [`${name}*`], exclude: [`${name}.excluded`], followNewTopics: true, schemas })
@@ -194,3 +195,42 @@ test('run follows new topics and offsets, while a rejected topic and the schemas
     .poll(async () => readLastKnown(target.client, await mirrors()), eventually)
     .toMatchObject([{ topic: added, copiedOffset: 2 }])
 }, 60_000)
+
+test.for([
+  [
+    'a registry is down',
+    () => Promise.reject(new CliError('The registry is down.')),
+    'The registry is down.',
+  ],
+  [
+    'a subject conflicts',
+    async () => ({ skipped: ['A subject conflicts.'] }),
+    'A subject conflicts.',
+  ],
+])(
+  'a copier restarts although %s, and its schemas stay as old as they are',
+  async ([, copy, warning]) => {
+    const { name, source, context, events, start, lastKnown } = await mirrored()
+    const healthy = { check: async () => ({ issues: [] }), copy: async () => ({ skipped: [] }) }
+    const faulty = { check: () => Promise.reject(new CliError('The check has failed.')), copy }
+    const catchUp = schemas => runMirror(context, { topics: [name], untilCaughtUp: true, schemas })
+    await catchUp(healthy)
+    const { schemasAtMs } = await lastKnown()
+    expect(schemasAtMs).not.toBeNull()
+    await expect(catchUp(faulty)).rejects.toThrow('The check has failed.')
+    await source.produce('second')
+    start({ schemas: faulty })
+    await expect.poll(lastKnown, eventually).toMatchObject({ sourceEndOffset: 2, lag: 0 })
+    await expect.poll(() => events.join(), eventually).toContain(warning)
+    expect((await lastKnown()).schemasAtMs).toBe(schemasAtMs)
+  },
+)
+
+test('a copier restarts although one of its named topics was deleted on the source', async () => {
+  const retired = await mirrored()
+  const { name, source, start, lastKnown } = await mirrored()
+  await source.cluster.deleteTopic(retired.name)
+  await source.produce('second')
+  start({ topics: [retired.name, name], skipSchemas: true })
+  await expect.poll(lastKnown, eventually).toMatchObject({ sourceEndOffset: 2, lag: 0 })
+})

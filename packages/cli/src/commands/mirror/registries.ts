@@ -82,7 +82,7 @@ export async function connectSchemas(
   }
   return {
     check: () => planSchemas(copy).catch(throwAsCliError),
-    copy: hooks => copySchemas({ ...copy, ...hooks }).catch(throwAsCliError),
+    copy: overrides => copySchemas({ ...copy, ...overrides }).catch(throwAsCliError),
   }
 }
 
