@@ -156,6 +156,14 @@ groups:
           summary: A mirror is more than two minutes behind its source, or its copier is down.
           description: >-
             "trimaran mirror status" names the topics. Check that "trimaran mirror run" is running.
+      - alert: TrimaranMirrorSchemasStale
+        expr: min by (job, namespace) (last_over_time(trimaran_mirror_schemas_age_seconds[2m])) > 600
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: A mirror lacks schemas, so some records may be undecodable after a failover.
+          description: The output of "trimaran mirror run" names the subject or the registry.
       - alert: TrimaranTransactionHanging
         expr: max by (job, namespace) (trimaran_health_condition{rule="hanging"}) == 1
         for: 5m
@@ -170,11 +178,28 @@ groups:
           severity: warning
         annotations:
           summary: A consumer group has lag and commits no progress.
+      # Consumers that assign partitions themselves, as Flink does, commit without being members.
+      - alert: TrimaranGroupWithoutConsumers
+        expr: >-
+          max by (job, namespace, consumergroup, topic) (kafka_consumergroup_lag_sum)
+          > max by (job, namespace, consumergroup, topic) (kafka_consumergroup_lag_sum offset 10m)
+          and max by (job, namespace, consumergroup, topic) (kafka_consumergroup_current_offset_sum)
+          == max by (job, namespace, consumergroup, topic)
+          (kafka_consumergroup_current_offset_sum offset 10m)
+          and on (job, namespace, consumergroup)
+          max by (job, namespace, consumergroup) (kafka_consumergroup_members) == 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: A group has no members and commits nothing, while its lag grows.
+          description: >-
+            Start the application. If it is retired, delete the group with "trimaran groups delete".
       # A new application is NotReady for a few seconds.
       - alert: TrimaranStreamsGroupNotReady
         expr: >-
           max by (job, namespace) (
-          kafka_server_group_coordinator_metrics_streams_group_count{state="not_ready"}) > 0
+          kafka_server_group_coordinator_metrics_streams_group_count{state="NotReady"}) > 0
         for: 5m
         labels:
           severity: warning

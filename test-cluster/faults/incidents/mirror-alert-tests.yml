@@ -4,6 +4,7 @@ rule_files: [../../../deploy/prometheus/alerts.yml]
 evaluation_interval: 1m
 tests:
   - name: the copier dies after ten minutes, and the coordinator moves while it is down
+    interval: 1m
     input_series:
       - series: trimaran_mirror_lag_age_seconds{job="a", topic="t", instance="1"}
         values: 1x9 1+60x9 stale
@@ -22,12 +23,14 @@ tests:
                 running.
       - { eval_time: 22m, alertname: TrimaranMirrorLag, exp_alerts: *firing }
   - name: the group offsets were never copied
+    interval: 1m
     input_series:
       - series: trimaran_mirror_group_offsets_age_seconds{job="a", topic="t"}
         values: Inf Inf Inf Inf Inf Inf Inf
     alert_rule_test:
       - { eval_time: 6m, alertname: TrimaranMirrorLag, exp_alerts: *firing }
   - name: one partition falls behind
+    interval: 1m
     input_series:
       - series: trimaran_mirror_source_end_offset{job="a", topic="t", partition="0"}
         values: 0+1000x20
@@ -40,6 +43,7 @@ tests:
     alert_rule_test:
       - { eval_time: 10m, alertname: TrimaranMirrorLag, exp_alerts: *firing }
   - name: a busy mirror, whose former coordinator still reports, is promoted after 15 minutes
+    interval: 1m
     input_series:
       - series: trimaran_mirror_source_end_offset{job="a", topic="t", partition="0", instance="1"}
         values: 90000+100000x14 stale
@@ -55,3 +59,17 @@ tests:
       - expr: count_over_time(ALERTS{alertname="TrimaranMirrorLag", alertstate="firing"}[30m])
         eval_time: 30m
         exp_samples: []
+  - name: a subject conflicts after ten minutes
+    interval: 1m
+    input_series:
+      - series: trimaran_mirror_schemas_age_seconds{job="a"}
+        values: 5x9 5+60x20
+    alert_rule_test:
+      - { eval_time: 24m, alertname: TrimaranMirrorSchemasStale, exp_alerts: [] }
+      - eval_time: 26m
+        alertname: TrimaranMirrorSchemasStale
+        exp_alerts:
+          - exp_labels: { severity: warning, job: a }
+            exp_annotations:
+              summary: A mirror lacks schemas, so some records may be undecodable after a failover.
+              description: The output of "trimaran mirror run" names the subject or the registry.

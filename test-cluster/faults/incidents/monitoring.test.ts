@@ -14,6 +14,7 @@ import { expect, onTestFinished, test, vi } from 'vitest'
 import { command } from '@trimaran/test-support/cli/in-process-cli'
 import { storing, streamsMember } from '@trimaran/test-support/cli/streams-groups'
 import { start } from '@trimaran/test-support/testkit/clusters'
+import { joinGroup } from '@trimaran/test-support/testkit/group-member'
 
 vi.setConfig({ testTimeout: 60_000 })
 
@@ -30,11 +31,14 @@ const scrapeOf = async (cluster, nodeId = 1): Promise<string> =>
 
 /** Starts a cluster that has mirrored two records, and has no running copier. */
 async function startMirrorTarget(nodes: number) {
-  const [source, target] = await Promise.all([start({ nodes: 1 }), start({ nodes })])
+  const [source, target] = await Promise.all(
+    [1, nodes].map(count => start({ nodes: count, registry: true })),
+  )
   await source.createTopic({ name: 'orders', partitions: 1 })
   await command(`produce orders -b ${source.bootstrapServers}`, 'a\nb\n')
   const line = `mirror run --until-caught-up --source ${source.bootstrapServers}`
-  expect((await command(`${line} -b ${target.bootstrapServers}`)).code).toBe(0)
+  const registries = `--source-registry ${source.registryUrl} --registry ${target.registryUrl}`
+  expect((await command(`${line} ${registries} -b ${target.bootstrapServers}`)).code).toBe(0)
   return target
 }
 
@@ -63,7 +67,9 @@ test("one node exports a mirror's lag, which ages without a copier, until the pr
 
 test('each rule has an alert, and each alert uses a series that a node exports', async () => {
   const withTls = await start({ nodes: 1, security: true })
-  const metrics = (await scrapeOf(await startMirrorTarget(1))) + (await scrapeOf(withTls))
+  const target = await startMirrorTarget(1)
+  await (await joinGroup(target, 'billing', 'orders')).commit('orders', { 0: 1 })
+  const metrics = (await scrapeOf(target)) + (await scrapeOf(withTls))
   const series = metrics.match(/^\w\S+/gm)
   const known = new Set([...series, ...series.map(each => each.split('{')[0])])
   const expressions = read('deploy/prometheus/alerts.yml').match(/(?<=expr: ).*(\n {10}.*)*/g)

@@ -70,9 +70,9 @@ export function endpointInformationOf(
 
 /**
  * Kafka Streams hashes the key of a query modulo the number of listed partitions, so a missing task
- * would send queries to wrong partitions (KAFKA-20887). This lists each active task that is assigned
- * to nobody under its next owner, or under any member until it has one. That member rejects the
- * queries for it, and callers retry.
+ * would send queries to wrong partitions (KAFKA-20887). This lists each active task that is
+ * assigned to nobody under its next owner, or under any member until it has one. That member
+ * rejects the queries for it, and callers retry.
  */
 function movingTasksOf(
   group: StreamsGroup,
