@@ -68,7 +68,8 @@ test("one node exports a mirror's lag, which ages without a copier, until the pr
 test('each rule has an alert, and each alert uses a series that a node exports', async () => {
   const withTls = await start({ nodes: 1, security: true })
   const target = await startMirrorTarget(1)
-  await (await joinGroup(target, 'billing', 'orders')).commit('orders', { 0: 1 })
+  await target.createTopic({ name: 'local', partitions: 1 })
+  await (await joinGroup(target, 'billing', 'local')).commit('local', { 0: 0 })
   const metrics = (await scrapeOf(target)) + (await scrapeOf(withTls))
   const series = metrics.match(/^\w\S+/gm)
   const known = new Set([...series, ...series.map(each => each.split('{')[0])])
