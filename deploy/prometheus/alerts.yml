@@ -179,6 +179,7 @@ groups:
         annotations:
           summary: A consumer group has lag and commits no progress.
       # Consumers that assign partitions themselves, as Flink does, commit without being members.
+      # The groups of a mirrored topic have their members on the source.
       - alert: TrimaranGroupWithoutConsumers
         expr: >-
           max by (job, namespace, consumergroup, topic) (kafka_consumergroup_lag_sum)
@@ -188,6 +189,7 @@ groups:
           (kafka_consumergroup_current_offset_sum offset 10m)
           and on (job, namespace, consumergroup)
           max by (job, namespace, consumergroup) (kafka_consumergroup_members) == 0
+          unless on (job, namespace, topic) last_over_time(trimaran_mirror_lag_age_seconds[2m])
         for: 5m
         labels:
           severity: warning

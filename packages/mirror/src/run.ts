@@ -94,7 +94,8 @@ export async function runMirror(context: MirrorContext, options: RunOptions): Pr
   const gaps = new Set(options.acceptedGaps)
   if (!plan.issues.some(each => each.blocksCopy)) requireKnownPartitions(plan, gaps)
   await prepareTarget(context, plan)
-  const topics = namesOf(plan.topics)
+  // The copier reports a deleted topic, and resumes one whose permission returns.
+  const topics = namesOf(plan.topics).concat(plan.awaitedTopics ?? [])
   if (schemas !== undefined) await recordSchemaCopy(context, plan.sourceClusterId)
   const copier = new Copier(context, {
     topics,

@@ -22,7 +22,7 @@ export interface SchemaHooks {
 }
 
 export interface SchemaCopyOptions extends Partial<SchemaHooks> {
-  /** Copies the other subjects if some conflict, instead of rejecting the whole pass. */
+  /** Copies the other subjects if some were recreated, instead of rejecting the whole pass. */
   readonly skipsConflicts?: boolean
 }
 

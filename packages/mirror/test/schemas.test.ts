@@ -189,3 +189,12 @@ test('a standby skips only a recreated subject and those that reference it', asy
   expect((await copy({ skipsConflicts: true })).skipped).toEqual([])
   await expectEqualRegistries()
 })
+
+test('a standby writes nothing from another registry, in which an ID has another schema', async () => {
+  await target.register('orders', avro('Order'))
+  await source.setConfig(null, { compatibilityLevel: 'NONE' })
+  for (const name of ['A', 'B']) await source.register(`staging-${name}`, avro(name))
+  const before = await dump(targetTransport)
+  await expect(copy({ skipsConflicts: true })).rejects.toThrow('also belongs to a different schema')
+  expect(await dump(targetTransport)).toEqual(before)
+})

@@ -47,3 +47,16 @@ tests:
         values: 0+15x40
     alert_rule_test:
       - { eval_time: 35m, alertname: TrimaranGroupWithoutConsumers, exp_alerts: [] }
+  - name: a standby has the offsets of a group that is stalled on the source
+    interval: 1m
+    input_series:
+      - series: kafka_consumergroup_members{consumergroup="g", job="a"}
+        values: 0x40
+      - series: kafka_consumergroup_current_offset_sum{consumergroup="g", topic="t", job="a"}
+        values: 7x40
+      - series: kafka_consumergroup_lag_sum{consumergroup="g", topic="t", job="a"}
+        values: 0+15x40
+      - series: trimaran_mirror_lag_age_seconds{topic="t", job="a"}
+        values: 1x40
+    alert_rule_test:
+      - { eval_time: 35m, alertname: TrimaranGroupWithoutConsumers, exp_alerts: [] }

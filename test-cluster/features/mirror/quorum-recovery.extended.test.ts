@@ -92,7 +92,7 @@ test('after quorum recover, a lost promotion is restored and other mirrors conti
 
 test('a lost return leaves only the source writable', async () => {
   const { target, mirror, loseMetadataOf } = await mirrored(['left', 'stayed', 'leaving'])
-  await mirror('promote --yes')
+  await mirror('promote -t left -t stayed -t leaving --yes')
   for (const name of ['left', 'stayed', 'leaving']) await run(target, `produce ${name}`, 'new')
   await loseMetadataOf(async () => {
     await mirror('back -t left --yes')

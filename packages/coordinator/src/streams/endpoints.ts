@@ -2,11 +2,12 @@
 import { hash32 } from '../modern/topics.ts'
 import {
   type CurrentAssignment,
-  forEachOwned,
+  joinEpoch,
   mergePartitions,
   noOwnedPartitions,
   type OwnedPartitions,
   OwnedPartitionsBuilder,
+  sameOwned,
 } from '../reconciliation/current-assignment.ts'
 import type { StreamsGroup } from './group.ts'
 import type { StreamsMember } from './records.ts'
@@ -30,6 +31,7 @@ export interface EndpointInformation {
 
 interface CachedEntry {
   readonly current: CurrentAssignment<TaskKey>
+  readonly moving: OwnedPartitions<TaskKey>
   readonly resolved: ResolvedTopology
   readonly entry: Entry
   readonly hash: number
@@ -43,7 +45,10 @@ const cachedInformation = new WeakMap<
 >()
 const noEndpoints: EndpointInformation = { epoch: 0, entries: [], partitionCount: 0 }
 
-/** Takes constant time unless the group has changed, and then rebuilds only changed entries. */
+/**
+ * Takes constant time unless the group has changed. It then scans the tasks, and rebuilds only the
+ * changed entries.
+ */
 export function endpointInformationOf(
   group: StreamsGroup,
   resolved: ResolvedTopology,
@@ -57,7 +62,7 @@ export function endpointInformationOf(
   const moving = movingTasksOf(group, resolved)
   for (const [memberId, member] of group.members) {
     const current = group.currentAssignmentOf(memberId)
-    const each = entryOf(member, current, moving.get(memberId), resolved)
+    const each = entryOf(member, current, moving.get(memberId) ?? noOwnedPartitions, resolved)
     if (each === null) continue
     entries.push(each.entry)
     hash = (hash + each.hash) | 0
@@ -78,42 +83,51 @@ function movingTasksOf(
   group: StreamsGroup,
   { taskCounts }: ResolvedTopology,
 ): Map<string, OwnedPartitions<TaskKey>> {
-  const unlisted = new Map<TaskKey, Set<number>>()
-  for (const [id, length] of taskCounts)
-    unlisted.set(taskKey('active', id), new Set(Array.from({ length }).keys()))
+  const isListed = new Map<TaskKey, Uint8Array>()
+  for (const [id, count] of taskCounts) isListed.set(taskKey('active', id), new Uint8Array(count))
   for (const memberId of group.members.keys())
-    forEachOwned(group.currentAssignmentOf(memberId).assigned, (key, partition) =>
-      unlisted.get(key)?.delete(partition),
-    )
+    for (const [key, partitions] of group.currentAssignmentOf(memberId).assigned) {
+      const flags = isListed.get(key)
+      if (flags !== undefined) for (const partition of partitions.keys()) flags[partition] = 1
+    }
   const moving = new Map<string, OwnedPartitionsBuilder<TaskKey>>()
-  const list = (memberId: string, tasks: Iterable<[TaskKey, Iterable<number>]>): void => {
-    for (const [key, partitions] of tasks)
-      for (const partition of partitions)
-        if (unlisted.get(key)?.delete(partition))
-          moving
-            .getOrInsertComputed(memberId, () => new OwnedPartitionsBuilder())
-            .put(key, partition, group.targetEpoch)
+  const isComplete = (): boolean => isListed.values().every(flags => !flags.includes(0))
+  if (isComplete()) return moving
+  const list = (memberId: string, key: TaskKey, partitions: Iterable<number>): void => {
+    const flags = isListed.get(key)
+    for (const partition of partitions) {
+      if (flags?.[partition] !== 0) continue
+      flags[partition] = 1
+      const tasks = moving.getOrInsertComputed(memberId, () => new OwnedPartitionsBuilder())
+      tasks.put(key, partition, joinEpoch)
+    }
   }
   const serving = [...group.members].flatMap(([id, each]) => (each.userEndpoint === null ? [] : id))
-  for (const memberId of serving) list(memberId, group.targets.get(memberId) ?? [])
+  for (const memberId of serving)
+    for (const [key, partitions] of group.targets.get(memberId) ?? [])
+      list(memberId, key, partitions)
   // Before the first assignment, an empty list correctly says that no instance is available.
-  if (group.targets.size > 0) for (const memberId of serving.slice(0, 1)) list(memberId, unlisted)
+  if (group.targets.size > 0 && serving[0] !== undefined && !isComplete())
+    for (const [key, flags] of isListed) list(serving[0], key, flags.keys())
   return moving
 }
 
 function entryOf(
   member: StreamsMember,
   current: CurrentAssignment<TaskKey>,
-  moving: OwnedPartitions<TaskKey> | undefined,
+  moving: OwnedPartitions<TaskKey>,
   resolved: ResolvedTopology,
 ): CachedEntry | null {
   const { userEndpoint } = member
   if (userEndpoint === null) return null
   const cached = cachedEntries.get(member)
-  if (cached?.current === current && cached.resolved === resolved && !moving) return cached
-  const tasks = [...mergePartitions(current.assigned, moving ?? noOwnedPartitions)].sort(
-    ([a], [b]) => (a < b ? -1 : 1),
+  if (
+    cached?.current === current &&
+    cached.resolved === resolved &&
+    sameOwned(cached.moving, moving)
   )
+    return cached
+  const tasks = [...mergePartitions(current.assigned, moving)].sort(([a], [b]) => (a < b ? -1 : 1))
   const inputsOf = (isActive: boolean) =>
     inputPartitionsOf(
       new Map(tasks.filter(([key]) => (roleOf(key) === 'active') === isActive)),
@@ -130,12 +144,13 @@ function entryOf(
   )
   const result = {
     current,
+    moving,
     resolved,
     entry,
     partitionCount,
     hash: hash32(JSON.stringify(entry), 0x9e3779b1),
   }
-  if (!moving) cachedEntries.set(member, result)
+  cachedEntries.set(member, result)
   return result
 }
 

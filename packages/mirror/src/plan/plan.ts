@@ -7,7 +7,7 @@ import { alterMirrors, describeMirrors, requireConfirmed } from '../target-state
 import { decidePlan, type PlannedTopic, type PlanOptions } from './decision.ts'
 import { readSource, readTarget } from './facts.ts'
 import { checkReadiness } from './readiness.ts'
-import { isCopying, selectTopics } from './selection.ts'
+import { isCopying, matchesAny, selectTopics } from './selection.ts'
 
 export type { PlanOptions }
 
@@ -15,6 +15,8 @@ export interface MirrorPlan {
   readonly sourceClusterId: string
   readonly targetClusterId: string
   readonly topics: readonly PlannedTopic[]
+  /** Selected mirrors whose source topic is deleted or hidden, if the copy is continuous. */
+  readonly awaitedTopics?: readonly string[]
   readonly issues: readonly PlanIssue[]
 }
 
@@ -45,8 +47,14 @@ export async function planMirror(
   const mirrors = all.filter(each => each.sourceClusterId === sourceClusterId)
   requireConfirmed(mirrors)
   requireSchemaAccess(options, mirrors)
-  const { names, issues } = selectTopics([...available.values()], mirrors, options)
+  const { topics: patterns, exclude = [] } = options
   const missing = mirrors.filter(each => isCopying(each) && !available.has(each.name))
+  const awaitedTopics = namesOf(
+    missing.filter(each => options.isContinuous && each.state === 'mirroring'),
+  ).filter(
+    name => (patterns.length === 0 || matchesAny(patterns, name)) && !matchesAny(exclude, name),
+  )
+  const { names, issues } = selectTopics([...available.values()], mirrors, options, awaitedTopics)
   if (missing.length > 0)
     issues.push(
       promotionError(
@@ -57,7 +65,6 @@ export async function planMirror(
   const sourceFacts = await readSource(context, selected)
   const targetFacts = await readTarget(target, names)
   const decision = decidePlan(sourceFacts, targetFacts, options)
-  const { topics: patterns, exclude } = options
   const decided = new Set(decision.issues.map(each => each.message))
   const found = checksReadiness
     ? await checkReadiness(context, { topics: names, patterns, exclude })
@@ -66,5 +73,11 @@ export async function planMirror(
   context.signal.throwIfAborted()
   const schemas = await options.schemas?.check()
   issues.push(...decision.issues, ...readiness, ...(schemas?.issues ?? []))
-  return { sourceClusterId, targetClusterId, topics: decision.topics, issues }
+  return {
+    sourceClusterId,
+    targetClusterId,
+    topics: decision.topics,
+    ...(awaitedTopics.length > 0 && { awaitedTopics }),
+    issues,
+  }
 }

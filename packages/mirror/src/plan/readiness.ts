@@ -178,12 +178,13 @@ const checks: readonly (readonly [subject: string, check: Check])[] = [
   ['for producers', checkProducers],
 ]
 
-const cannotCheck = (subject: string, error: unknown): PlanIssue =>
-  planWarning(`Cannot check ${subject}: ${failureMessage(error)}`)
+const cannotCheck = (subject: string, error: unknown, isRequired?: boolean): PlanIssue =>
+  (isRequired ? planError : planWarning)(`Cannot check ${subject}: ${failureMessage(error)}`)
 
 /**
  * Returns nothing without topics. A check that fails, or lacks a permission or an API, returns a
- * warning. No issue blocks the copy, and an `error` means that `promote` would be rejected now.
+ * warning, and an `error` means that `promote` would be rejected now. An issue blocks only a
+ * promotion, and only if it would leave a topic behind or that cannot be checked.
  */
 export async function checkReadiness(
   context: MirrorContext,
@@ -194,7 +195,9 @@ export async function checkReadiness(
   try {
     scope = await readScope(context, options)
   } catch (error) {
-    return [cannotCheck('whether the topics are ready for the promotion', error)]
+    return [
+      cannotCheck('whether the topics are ready for the promotion', error, options.isPromoting),
+    ]
   }
   const issues: PlanIssue[] = []
   for (const [subject, check] of checks) {
@@ -202,7 +205,7 @@ export async function checkReadiness(
     try {
       for await (const issue of await check(context, scope)) issues.push(issue)
     } catch (error) {
-      issues.push(cannotCheck(subject, error))
+      issues.push(cannotCheck(subject, error, options.isPromoting && check === checkUnmirrored))
     }
   }
   return issues

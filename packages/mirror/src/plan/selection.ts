@@ -32,11 +32,15 @@ export const matchesAny = (patterns: readonly string[], name: string): boolean =
 export const isCopying = ({ state }: Mirror): boolean =>
   state === 'preparing' || state === 'mirroring' || state === 'unconfirmed'
 
-/** `mirrors` are the target's mirrors of this source. */
+/**
+ * `mirrors` are the target's mirrors of this source. A pattern may match only `awaited` topics,
+ * which the source does not list at the moment.
+ */
 export function selectTopics(
   available: readonly { readonly name: string; readonly isInternal: boolean }[],
   mirrors: readonly Mirror[],
   { topics, exclude = [] }: TopicPatterns,
+  awaited: readonly string[] = [],
 ): { names: string[]; issues: PlanIssue[] } {
   const states = new Map(mirrors.map(each => [each.name, each.state]))
   const finished = new Set(mirrors.filter(each => !isCopying(each)).map(({ name }) => name))
@@ -55,8 +59,7 @@ export function selectTopics(
     finished.has(name) && !topics.includes(name) ? 'moved' : 'names',
   )
   const skipped = all.filter(name => !isRequested(name) && !isInternal(name) && !finished.has(name))
-  // The plan reports a mirror whose source topic was deleted, and the others must still resume.
-  const known = all.concat(namesOf(mirrors.filter(isCopying)))
+  const known = all.concat(awaited)
   const isUnmatched = (pattern: string): boolean => !known.some(name => matchesTopic(pattern, name))
   const errors = topics.flatMap(pattern => {
     if (isInternal(pattern))

@@ -1,4 +1,4 @@
-/** Finds the subjects that cannot be copied, because an ID would have two meanings. */
+/** Finds the subjects that cannot be copied, because their IDs differ between the registries. */
 import { isDeepStrictEqual } from 'node:util'
 import type { RegistryClient } from '@trimaran/registry/rest-client'
 import { listNames } from '../rejection.ts'
@@ -8,6 +8,8 @@ interface Conflicts {
   /** Includes the subjects that reference a conflicting one, directly or not. */
   readonly subjects: ReadonlySet<string>
   readonly messages: readonly string[]
+  /** False if an ID has two schemas. The registries are then unrelated, and must not be mixed. */
+  readonly isSkippable: boolean
 }
 
 export async function findConflicts(
@@ -20,6 +22,7 @@ export async function findConflicts(
   )
   const conflicts: string[] = []
   const subjects = new Set<string>()
+  let isSkippable = true
   for (const [name, version] of inventory.versions) {
     const { id, content } = version
     const owner = owners.get(id) ?? { ...version, registry: from }
@@ -31,19 +34,21 @@ export async function findConflicts(
       (await owner.registry.lookUp(owner.subject, content, { deleted: true }))?.id === id
     if (existingId === id && isSame) continue
     subjects.add(version.subject)
+    isSkippable &&= isSame
     conflicts.push(
       existingId === id
         ? `ID ${id} of ${name} also belongs to a different schema in ${owner.subject}`
         : `${name} has ID ${id}, but ID ${existingId} in the destination`,
     )
   }
-  if (conflicts.length === 0) return { subjects, messages: [] }
+  if (conflicts.length === 0) return { subjects, messages: [], isSkippable }
   addReferrers(subjects, inventory)
-  const narrowFix = isAddOnly
-    ? ''
-    : ' If a subject was recreated on the source, and no record needs its old schemas, delete it permanently on the target.'
-  const message = `Schema IDs conflict, so records would be decoded with the wrong schema: ${listNames(conflicts)}. These subjects cannot be copied: ${listNames([...subjects])}.${narrowFix} Otherwise, copy to an empty registry, or keep using the current one and pass --skip-schemas.`
-  return { subjects, messages: [message] }
+  const advice =
+    isSkippable && !isAddOnly
+      ? `These subjects cannot be copied: ${listNames([...subjects])}. If a subject was recreated on the source, and no record needs its old schemas, delete it permanently on the target.`
+      : 'Check the addresses of both registries.'
+  const message = `Schema IDs conflict, so records would be decoded with the wrong schema: ${listNames(conflicts)}. ${advice} Otherwise, copy to an empty registry, or keep using the current one and pass --skip-schemas.`
+  return { subjects, messages: [message], isSkippable }
 }
 
 function addReferrers(subjects: Set<string>, { versions }: Inventory): void {

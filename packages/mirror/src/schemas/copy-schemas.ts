@@ -14,7 +14,7 @@ const attemptsMax = 3
 
 /**
  * Runs one pass, and returns the plan that it applied.
- * @throws Rejection before any change, if the registries conflict and `skipsConflicts` is not set
+ * @throws Rejection before any change, if the registries conflict in a way that is not skipped
  */
 export async function copySchemas(copy: SchemaCopy): Promise<SchemaPlan> {
   for (let attempt = 1; ; attempt++) {

@@ -59,8 +59,9 @@ export async function planSchemas(copy: SchemaCopy): Promise<SchemaPlan> {
   await forEachSubject(scopes, async scope => modes.set(scope, await to.setting('mode', scope)))
   const conflicts = await findConflicts(copy, inventory, existing)
   const copied = withoutSubjects(inventory, conflicts.subjects)
-  const skipped = copy.skipsConflicts === true ? conflicts.messages : []
-  const issues = copy.skipsConflicts === true ? [] : conflicts.messages.map(planError)
+  const skips = copy.skipsConflicts === true && conflicts.isSkippable
+  const skipped = skips ? conflicts.messages : []
+  const issues = skips ? [] : conflicts.messages.map(planError)
   const { imports, softDeletes } = planVersions(copied, existing, isAddOnly, issues)
   const configs = isAddOnly ? [] : planConfigs(copied, existing, issues)
   const changed = [

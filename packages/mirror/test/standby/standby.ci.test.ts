@@ -231,6 +231,11 @@ test('a copier restarts although one of its named topics was deleted on the sour
   const { name, source, start, lastKnown } = await mirrored()
   await source.cluster.deleteTopic(retired.name)
   await source.produce('second')
-  start({ topics: [retired.name, name], skipSchemas: true })
+  const options = { topics: [retired.name, name], skipSchemas: true }
+  await expect(runMirror(retired.context, { ...options, untilCaughtUp: true })).rejects.toThrow(
+    `No topic on the source matches "${retired.name}"`,
+  )
+  start(options)
+  await expect.poll(retired.lastKnown, eventually).toMatchObject({ stop: 'deleted' })
   await expect.poll(lastKnown, eventually).toMatchObject({ sourceEndOffset: 2, lag: 0 })
 })
