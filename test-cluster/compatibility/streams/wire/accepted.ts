@@ -7,6 +7,9 @@ export const acceptedDifferences: readonly RegExp[] = [
   /\.heartbeatIntervalMs = ([1-9]\d{1,2}|[1-4]\d{3}) \(Kafka: 5000\)$/,
   // The epoch is a hash of the endpoints, so it remains valid on another coordinator.
   /\.endpointInformationEpoch = \d{4,} \(Kafka: \d\)$/,
+  // A moving task is listed under its next owner, so the list does not change when it arrives.
+  /» (two processes|no standbys): [ab], round 1 \S+\.\d\.activePartitions = 2 \(Kafka: 0\)$/,
+  /» (two processes|no standbys): (b, round 2|a, round 3) \.partitionsByUserEndpoint = null /,
   // As in consumer groups, a group that a request names twice is described once.
   /^one member@v\d » named twice \.groups\.1 = undefined/,
 
