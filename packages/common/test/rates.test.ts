@@ -81,6 +81,6 @@ test("quantiles are a summary under Kafka's name, and buckets are a family of th
     families.map(({ kind, samples }) => [kind, ...new Set(samples.map(each => each.name))]),
   ).toEqual([
     ['summary', `${name}_sum`, `${name}_count`, name],
-    ['histogram', ...['bucket', 'sum', 'count'].map(part => `${name}_histogram_${part}`)],
+    ['histogram', ...['bucket', 'sum', 'count'].map(part => `${name}_distribution_${part}`)],
   ])
 })

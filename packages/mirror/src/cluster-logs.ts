@@ -49,7 +49,7 @@ export const leadershipOf = ({ brokers, topics }: Metadata): string =>
 class ThrottledError extends RetriableError {
   constructor(side: Side) {
     super(
-      `The ${side} returns no records, because this user exceeds its consumer_byte_rate quota. Raise that quota.`,
+      `The ${side} is delaying fetches, because this user exceeds its consumer_byte_rate quota. If that takes too long, raise the quota and repeat the command.`,
       true,
     )
   }
@@ -62,8 +62,15 @@ export class ClusterLogs {
   readonly topicIds: ReadonlyMap<string, string>
   #leaders: Promise<Map<string, Leader>> | null = null
   #fetchCount = 0
+  readonly #onThrottled: ((message: string) => void) | undefined
 
-  constructor(client: ClusterClient, side: Side, mirrors: readonly TopicIds[]) {
+  constructor(
+    client: ClusterClient,
+    side: Side,
+    mirrors: readonly TopicIds[],
+    onThrottled?: (message: string) => void,
+  ) {
+    this.#onThrottled = onThrottled
     this.client = client
     this.side = side
     const key = side === 'source' ? 'sourceTopicId' : 'topicId'
@@ -192,7 +199,11 @@ export class ClusterLogs {
     const fetches = [{ topic, partition, fetchOffset }]
     const [fetched] = await this.requestLeaders(fetches, async (leader, led) => {
       const results = await requestRecords(leader, led, fetchLimits)
-      if (results.length === 0) throw new ThrottledError(this.side)
+      if (results.length === 0) {
+        const error = new ThrottledError(this.side)
+        this.#onThrottled?.(error.message)
+        throw error
+      }
       return results.map(each => {
         // A new leader's high watermark can be too low at first, which must not look like a gap.
         const isBehind = each.errorCode === errorCodes.NONE && each.lastStableOffset <= fetchOffset

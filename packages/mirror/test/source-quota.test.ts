@@ -8,7 +8,7 @@ const attemptsPerDeadline = 3
 const records = encodeBatch({ records: [{ key: null, value: Buffer.from('v'), timestampMs: 1 }] })
 
 /** Reads a record of each partition. Above a quota, Kafka responds without any partition. */
-function readAll(partitionCount, isServed) {
+function readAll(partitionCount, isServed, onThrottled) {
   const partitions = Array.from({ length: partitionCount }, (_, partitionIndex) => ({
     partitionIndex,
     leaderId: 1,
@@ -37,7 +37,12 @@ function readAll(partitionCount, isServed) {
         }
     },
   }
-  const logs = new ClusterLogs(client, 'source', [{ name: 'orders', sourceTopicId: topicId }])
+  const logs = new ClusterLogs(
+    client,
+    'source',
+    [{ name: 'orders', sourceTopicId: topicId }],
+    onThrottled,
+  )
   return Promise.all(
     partitions.map(({ partitionIndex: partition }) =>
       Array.fromAsync(logs.batches({ topic: 'orders', partition }, 0, 1)),
@@ -54,7 +59,9 @@ test('fetches that compete for a quota continue while any of them is served', as
     requestCount = 0
     return ++servedCount > 0
   }
-  const batches = await readAll(partitionCount, isServed)
+  const warnings = new Set()
+  const batches = await readAll(partitionCount, isServed, message => warnings.add(message))
+  expect([...warnings]).toEqual([expect.stringContaining('consumer_byte_rate')])
   expect(batches.map(each => each.length)).toEqual(Array(partitionCount).fill(1))
 })
 

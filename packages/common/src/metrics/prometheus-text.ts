@@ -87,7 +87,7 @@ function* writeHistograms(write: WriteText, family: Family): Steps {
         `${name}{${labelPrefix}quantile="${text}"} ${roundQuantile(recent.quantile(fraction))}\n`,
       )
   }
-  const histogramName = `${name}_histogram`
+  const histogramName = `${name}_distribution`
   write(headerText(histogramName, 'histogram', `Buckets of ${name}`))
   for (const [key, { metric }] of series) {
     yield

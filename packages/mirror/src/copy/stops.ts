@@ -67,7 +67,8 @@ const messages = {
     `of the old records. Save those that you need, then ${copyAgain(topic)}.`,
   deleted: (topic: string): string =>
     `${topic} no longer exists on the source. The target may hold the only copy of its ` +
-    'records. Save those that you need, then delete the topic on the target.',
+    'records. Save those that you need, then delete the topic on the target, and remove any ' +
+    '--topic that names it.',
   overtaken: describeGap,
   tombstones: (at: AssignedPartition, offset: number, retentionMs: number): string =>
     `${toPartitionName(at)}: the copy was behind for longer than delete.retention.ms ` +

@@ -109,8 +109,13 @@ export class Cutover {
   constructor(context: MirrorContext, topics: readonly CutoverTopic[]) {
     this.context = context
     this.topics = topics
-    this.source = new ClusterLogs(context.source, 'source', topics)
-    this.target = new ClusterLogs(context.target, 'target', topics)
+    const reported = new Set<string>()
+    const warnOnce = (message: string): void => {
+      if (!reported.has(message)) this.warn(message)
+      reported.add(message)
+    }
+    this.source = new ClusterLogs(context.source, 'source', topics, warnOnce)
+    this.target = new ClusterLogs(context.target, 'target', topics, warnOnce)
   }
 
   filter(predicate: (topic: CutoverTopic) => unknown): Cutover {

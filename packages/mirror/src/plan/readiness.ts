@@ -90,7 +90,7 @@ async function* checkUnmirrored(context: MirrorContext, scope: ReadinessScope) {
   const { left, finished } = await divideUnselected(context, scope)
   if (left.length > 0)
     yield (scope.isPromoting ? planError : planWarning)(
-      `These topics are not being mirrored, and would stay on the source: ${listNames(left)}. To copy them, pass them to "trimaran mirror run" with --topic. To promote without them, name them with --leave-behind.`,
+      `These topics are not being mirrored, and would stay on the source: ${listNames(left)}. To copy them, run "trimaran mirror run" with a --topic for each of them and for the topics that it already copies. To promote without them, name them with --leave-behind.`,
     )
   // The target does not report the source of a finished mirror, so only the fence identifies it.
   const configs = await source.retry(() => readConfigs(source, finished))

@@ -43,11 +43,17 @@ const causes = {
   recreated: () => 'the topic was deleted and created again on the source',
 }
 
-const diverged = ({ name }: Route, kind: keyof typeof causes, offset: number): Divergence => ({
-  kind,
-  offset,
-  message: `${name} has diverged since its promotion with --source-lost: ${causes[kind](offset)}. The same offsets can hold other records on the source, so keep all applications away from it.`,
-})
+function diverged({ name, mirror }: Route, kind: keyof typeof causes, offset: number): Divergence {
+  const schemaAdvice =
+    kind === 'uncopied' && withDetails(mirror).copiesSchemas
+      ? " Decode the records with the source's registry and encode them again, because the target may have given their schema IDs to other schemas."
+      : ''
+  return {
+    kind,
+    offset,
+    message: `${name} has diverged since its promotion with --source-lost: ${causes[kind](offset)}.${schemaAdvice} The same offsets can hold other records on the source, so keep all applications away from it.`,
+  }
+}
 
 /** A crash leaves transactions open until their timeouts, and they hide the records after them. */
 const blocked = ({ name }: Route, offset: number): Divergence => ({
