@@ -32,7 +32,7 @@ export const streamsMutations = {
   ),
   endpointsStayCached: bug(
     "a member's endpoint information does not follow its assignment",
-    endpoints('cached?.current === current && cached', 'cached !== undefined && cached'),
+    endpoints('cached?.current === current', 'cached !== undefined'),
   ),
   standbyMissing: bug(
     'a stateful task has no standby in the last process that could have one',
