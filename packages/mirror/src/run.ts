@@ -72,7 +72,7 @@ async function planRun(context: MirrorContext, options: RunOptions): Promise<Mir
   return reduced
 }
 
-/** Only then does the target export the age of its schemas, so that an alert reports a fault. */
+/** Once the schemas have been copied, the target exports their age, and an alert covers faults. */
 async function hasCopiedSchemas({ target }: MirrorContext): Promise<boolean> {
   const mirrors = (await describeMirrors(target)).filter(each => each.state === 'mirroring')
   const partitions = mirrors.map(({ name }) => ({ topic: name, partition: 0 }))

@@ -3,7 +3,7 @@ import type { MirrorContext } from '../context.ts'
 import { listNames, namesOf, Rejection } from '../rejection.ts'
 import { listTopics } from '../requests.ts'
 import { requireSchemaAccess } from '../schemas.ts'
-import { alterMirrors, describeMirrors, requireConfirmed } from '../target-state.ts'
+import { alterMirrors, describeMirrors, type Mirror, requireConfirmed } from '../target-state.ts'
 import { decidePlan, type PlannedTopic, type PlanOptions } from './decision.ts'
 import { readSource, readTarget } from './facts.ts'
 import { checkReadiness } from './readiness.ts'
@@ -49,11 +49,11 @@ export async function planMirror(
   requireSchemaAccess(options, mirrors)
   const { topics: patterns, exclude = [] } = options
   const missing = mirrors.filter(each => isCopying(each) && !available.has(each.name))
-  const awaitedTopics = namesOf(
-    missing.filter(each => options.isContinuous && each.state === 'mirroring'),
-  ).filter(
-    name => (patterns.length === 0 || matchesAny(patterns, name)) && !matchesAny(exclude, name),
-  )
+  const isAwaited = ({ name, state }: Mirror): boolean =>
+    state === 'mirroring' &&
+    (patterns.length === 0 || matchesAny(patterns, name)) &&
+    !matchesAny(exclude, name)
+  const awaitedTopics = options.isContinuous ? namesOf(missing.filter(isAwaited)) : []
   const { names, issues } = selectTopics([...available.values()], mirrors, options, awaitedTopics)
   if (missing.length > 0)
     issues.push(

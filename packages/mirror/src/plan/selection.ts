@@ -33,8 +33,8 @@ export const isCopying = ({ state }: Mirror): boolean =>
   state === 'preparing' || state === 'mirroring' || state === 'unconfirmed'
 
 /**
- * `mirrors` are the target's mirrors of this source. A pattern may match only `awaited` topics,
- * which the source does not list at the moment.
+ * `mirrors` are the target's mirrors of this source. `awaited` are topics that the source does not
+ * list at the moment, so a pattern that matches one of them is not an error.
  */
 export function selectTopics(
   available: readonly { readonly name: string; readonly isInternal: boolean }[],

@@ -8,7 +8,7 @@ interface Conflicts {
   /** Includes the subjects that reference a conflicting one, directly or not. */
   readonly subjects: ReadonlySet<string>
   readonly messages: readonly string[]
-  /** False if an ID has two schemas. The registries are then unrelated, and must not be mixed. */
+  /** False if an ID has two schemas. The registries may then be unrelated, and must not mix. */
   readonly isSkippable: boolean
 }
 

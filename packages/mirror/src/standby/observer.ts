@@ -87,6 +87,7 @@ export async function observeSource(
     typeof stored !== 'string' &&
     ends.has(name) &&
     !stored.outdated.has(name)
+  // These partitions keep a stored time, because this pass has no newer one.
   const outdated = observed
     .map(each => each.route)
     .filter(route => !isCurrent(route) || facts.schemasAtMs === undefined)
