@@ -15,7 +15,7 @@ import {
   subnetAclsMetadataVersion,
   trimaranSoftwareName,
 } from '@trimaran/protocol'
-import { requireSuccess } from '../client.ts'
+import { requireSuccess, type ResponseStatus } from '../client.ts'
 import { brokerResource, describeConfigs as describeConfigsOf } from '../configs.ts'
 
 /** An omitted field matches everything. */
@@ -84,19 +84,37 @@ export async function hasAuthorizer(client: ClusterClient): Promise<boolean> {
   return errorCode !== errorCodes.SECURITY_DISABLED
 }
 
-export async function createAcls(client: ClusterClient, acls: readonly Acl[]): Promise<void> {
+/** Returns one status per ACL. */
+export async function tryCreateAcls(
+  client: ClusterClient,
+  acls: readonly Acl[],
+): Promise<readonly ResponseStatus[]> {
   const creations = acls.map(acl => ({ ...acl, resourcePatternType: acl.patternType }))
-  const { results } = await client.request(apis.createAcls, { creations })
-  for (const result of results) requireSuccess(result)
+  return (await client.request(apis.createAcls, { creations })).results
 }
+
+export async function createAcls(client: ClusterClient, acls: readonly Acl[]): Promise<void> {
+  for (const result of await tryCreateAcls(client, acls)) requireSuccess(result)
+}
+
+const sendDeletion = async (client: ClusterClient, filters: readonly AclFilter[]) =>
+  (await client.request(apis.deleteAcls, { filters: filters.map(wireFilter) })).filterResults
+
+/** Returns one status per ACL. Deleting an ACL that does not exist succeeds. */
+export const tryDeleteAcls = async (
+  client: ClusterClient,
+  acls: readonly Acl[],
+): Promise<readonly ResponseStatus[]> =>
+  (await sendDeletion(client, acls)).map(
+    result => result.matchingAcls.find(each => each.errorCode !== errorCodes.NONE) ?? result,
+  )
 
 /** Returns the ACLs that were deleted. */
 export async function deleteAcls(
   client: ClusterClient,
   filters: readonly AclFilter[],
 ): Promise<Acl[]> {
-  const request = { filters: filters.map(wireFilter) }
-  const { filterResults } = await client.request(apis.deleteAcls, request)
+  const filterResults = await sendDeletion(client, filters)
   for (const result of filterResults) requireSuccess(result)
   const deleted = filterResults.flatMap(({ matchingAcls }) => matchingAcls)
   return sortAndDeduplicate(

@@ -1,0 +1,195 @@
+/**
+ * Decides whether a plan would lock its caller out. No request tells a client its principal or its
+ * address, and Apache Kafka hides the authorizer's settings. The plan must therefore be safe for
+ * every identity and setting that agrees with what the client can observe.
+ */
+import type { ClusterClient } from '@trimaran/client'
+import { userPrincipal } from '@trimaran/common'
+import { printable } from '@trimaran/common/printable'
+import {
+  type AccessRequest,
+  type Acl,
+  aclOperations,
+  apis,
+  Authorizer,
+  clusterResourceName,
+  errorCodes,
+  operationsByResourceType,
+  patternTypes,
+  resourceTypes,
+} from '@trimaran/protocol'
+import { requireSuccess } from '../client.ts'
+import { formatOperation } from '../security/acl-text.ts'
+import { aclKey, describeAuthorizer } from '../security/acls.ts'
+import { isDeny, isOnCluster, type AccessChange } from './access.ts'
+
+export interface Caller {
+  /** Null if the broker derives it from a certificate or a token. */
+  readonly principal: string | null
+  /** The password credential with which the client authenticates. */
+  readonly login: { readonly user: string; readonly mechanism: string } | null
+  /** The operations on the cluster that the broker allows the caller now. */
+  readonly clusterOperations: readonly number[]
+  /** The principals that are known to be super users. */
+  readonly superUsers: ReadonlySet<string>
+  /** The value of `allow.everyone.if.no.acl.found`, or null if it is hidden. */
+  readonly allowsIfNoAclFound: boolean | null
+  readonly enforcesSubnets: boolean
+}
+
+const cluster = { resourceType: resourceTypes.cluster, resourceName: clusterResourceName }
+const clusterOperations = operationsByResourceType[resourceTypes.cluster] ?? []
+const { alter, describe, describeConfigs, alterConfigs } = aclOperations
+
+/** Only a super user can describe a topic that has ACLs, none of which allows it. */
+async function provesSuperUser(client: ClusterClient, acls: readonly Acl[], principal: string) {
+  const allowsCaller = (acl: Acl): boolean =>
+    !isDeny(acl) && (acl.principal === principal || acl.principal === 'User:*')
+  const onTopics = acls.filter(acl => acl.resourceType === resourceTypes.topic)
+  const fromAnyHost = onTopics.map(acl => ({ ...acl, host: '*' }))
+  const settings = { superUsers: new Set<string>(), allowsIfNoAclFound: false }
+  const granted = new Authorizer(fromAnyHost.filter(allowsCaller), settings)
+  const name = onTopics
+    .map(acl =>
+      acl.resourceName === '*' && acl.patternType === patternTypes.literal
+        ? 'any'
+        : acl.resourceName,
+    )
+    .find(resourceName => {
+      const request = { resourceType: resourceTypes.topic, resourceName, principal, host: '' }
+      return granted.decide({ ...request, operation: describe }).rule === 'noAclFound'
+    })
+  if (name === undefined) return false
+  const errorCode = (await client.metadata([name])).topics[0]?.errorCode
+  return errorCode === errorCodes.NONE || errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION
+}
+
+/** `acls` are all ACLs of the cluster. `statedPrincipal` is used if the login does not show it. */
+export async function readCaller(
+  client: ClusterClient,
+  acls: readonly Acl[],
+  statedPrincipal?: string,
+): Promise<Caller> {
+  const { sasl, tls } = client.security ?? {}
+  const login =
+    sasl !== undefined && 'username' in sasl && sasl.isDelegationToken !== true
+      ? { user: sasl.username, mechanism: sasl.mechanism }
+      : null
+  const isAnonymous = sasl === undefined && (tls?.context.cert ?? tls?.context.pfx) === undefined
+  const user = login?.user ?? (isAnonymous ? 'ANONYMOUS' : null)
+  const principal = user === null ? (statedPrincipal ?? null) : userPrincipal(user)
+  const request = { includeClusterAuthorizedOperations: true }
+  const response = await client.request(apis.describeCluster, request)
+  requireSuccess(response)
+  const { isHidden, superUsers, allowsIfNoAclFound, enforcesSubnets } =
+    await describeAuthorizer(client)
+  const isProven =
+    isHidden && principal !== null && (await provesSuperUser(client, acls, principal))
+  return {
+    principal,
+    login,
+    clusterOperations: clusterOperations.filter(
+      operation => (response.clusterAuthorizedOperations & (1 << operation)) !== 0,
+    ),
+    superUsers: isProven ? new Set([principal]) : superUsers,
+    allowsIfNoAclFound: isHidden ? null : allowsIfNoAclFound,
+    enforcesSubnets,
+  }
+}
+
+/** Returns the ACLs after the additions, after the removal of ALLOW rules, and at the end. */
+function statesDuring(acls: readonly Acl[], changes: readonly AccessChange[]): Acl[][] {
+  const aclsOf = (kind: string) =>
+    changes.flatMap(change => (change.kind === kind && 'acl' in change ? [change.acl] : []))
+  const removed = new Set(aclsOf('removeAcl').map(aclKey))
+  const all = [...acls, ...aclsOf('addAcl')]
+  const stays = (acl: Acl): boolean => !removed.has(aclKey(acl))
+  return [all, all.filter(acl => isDeny(acl) || stays(acl)), all.filter(stays)]
+}
+
+function findLostPermission(
+  caller: Caller,
+  acls: readonly Acl[],
+  changes: readonly AccessChange[],
+  topics: readonly string[],
+): string | null {
+  const states = statesDuring(acls, changes)
+  const onCluster = states[0]?.filter(isOnCluster) ?? []
+  const principals =
+    caller.principal === null
+      ? new Set(['', ...onCluster.map(acl => acl.principal)])
+      : [caller.principal]
+  const hosts = new Set(['', ...onCluster.map(acl => acl.host.replace(/^\*$|\/.*/, ''))])
+  const identities = [...principals].flatMap(principal =>
+    [...hosts].map(host => ({ principal, host })),
+  )
+  const mayBeSuperUser = caller.clusterOperations.length === clusterOperations.length
+  for (const allowsIfNoAclFound of [false, true]) {
+    if ((caller.allowsIfNoAclFound ?? allowsIfNoAclFound) !== allowsIfNoAclFound) continue
+    const settings = { ...caller, allowsIfNoAclFound }
+    const before = new Authorizer(acls, settings)
+    const later = states.map(state => new Authorizer(state, settings))
+    // Whoever keeps ALTER on the cluster can regain access to a topic, so a mere guess about the
+    // hidden settings does not reject a plan for that reason.
+    const isGuess = allowsIfNoAclFound && caller.allowsIfNoAclFound === null && mayBeSuperUser
+    const needs: Omit<AccessRequest, 'principal' | 'host'>[] = [
+      ...[alter, describe, alterConfigs, describeConfigs].map(operation => ({
+        ...cluster,
+        operation,
+      })),
+      ...(isGuess || caller.principal === null ? [] : topics).flatMap(resourceName =>
+        [describe, describeConfigs].map(operation => ({
+          resourceType: resourceTypes.topic,
+          resourceName,
+          operation,
+        })),
+      ),
+    ]
+    for (const identity of identities) {
+      const allows = (authorizer: Authorizer, need: (typeof needs)[number]): boolean =>
+        authorizer.decide({ ...identity, ...need }).isAllowed
+      if (!caller.clusterOperations.every(operation => allows(before, { ...cluster, operation })))
+        continue
+      const lost = needs.find(
+        need => allows(before, need) && !later.every(each => allows(each, need)),
+      )
+      if (lost === undefined) continue
+      const resource =
+        lost.resourceType === resourceTypes.cluster ? 'the cluster' : `topic ${lost.resourceName}`
+      const who =
+        caller.principal ??
+        `the caller, whose principal is unknown${identity.principal === '' ? '' : ` and may be ${identity.principal}`},`
+      const from = identity.host === '' ? '' : ` when it connects from ${identity.host}`
+      const unless =
+        caller.allowsIfNoAclFound === null && mayBeSuperUser
+          ? ', unless it is a super user, which this cluster does not reveal'
+          : ''
+      return `${who} would lose the permission ${formatOperation(lost.operation)} on ${resource}${from}${unless}.`
+    }
+  }
+  return null
+}
+
+/**
+ * Returns a sentence that says how the changes would lock the caller out, or null. `acls` are all
+ * ACLs of the cluster, and `topics` are those that the caller must still be able to describe.
+ */
+export function findLockout(
+  caller: Caller,
+  acls: readonly Acl[],
+  changes: readonly AccessChange[],
+  topics: readonly string[] = [],
+): string | null {
+  const { login } = caller
+  const own = changes.find(
+    change =>
+      (change.kind === 'removeCredential' || change.kind === 'resetCredential') &&
+      change.user === login?.user &&
+      change.mechanism === login.mechanism,
+  )
+  if (own !== undefined)
+    return printable(`${caller.principal} would lose the password with which it is connected.`)
+  if (!changes.some(change => 'acl' in change)) return null
+  const lost = findLostPermission(caller, acls, changes, topics)
+  return lost === null ? null : printable(lost)
+}
