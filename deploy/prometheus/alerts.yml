@@ -156,14 +156,27 @@ groups:
           summary: A mirror is more than two minutes behind its source, or its copier is down.
           description: >-
             "trimaran mirror status" names the topics. Check that "trimaran mirror run" is running.
-      - alert: TrimaranMirrorSchemasStale
-        expr: min by (job, namespace) (last_over_time(trimaran_mirror_schemas_age_seconds[2m])) > 600
-        for: 5m
+      - alert: TrimaranMirrorIncomplete
+        expr: >-
+          group by (job, namespace, kind, name) (last_over_time(trimaran_mirror_difference[2m]))
+        for: 3m
         labels:
           severity: warning
         annotations:
-          summary: A mirror lacks schemas, so some records may be undecodable after a failover.
-          description: The output of "trimaran mirror run" names the subject or the registry.
+          summary: A mirror differs from its source in the {{ $labels.kind }} {{ $labels.name }}.
+          description: >-
+            A failover would leave it behind. "trimaran mirror status" shows the cause and the fix.
+      - alert: TrimaranMirrorInventoryStale
+        expr: >-
+          min by (job, namespace, kind)
+          (last_over_time(trimaran_mirror_inventory_age_seconds[2m])) > 600
+        for: 3m
+        labels:
+          severity: warning
+        annotations:
+          summary: A mirror is no longer comparing each {{ $labels.kind }} with its source.
+          description: >-
+            The copier is down, or cannot read them. "trimaran mirror status" shows the cause.
       - alert: TrimaranTransactionHanging
         expr: max by (job, namespace) (trimaran_health_condition{rule="hanging"}) == 1
         for: 5m

@@ -106,7 +106,7 @@ function workload(client: ClusterClient, topicId: string): Record<string, () => 
   }
 }
 
-/** Makes a topic a mirror, and stores an observation of its source as a copier would. */
+/** Makes a topic a mirror, and stores an observation and an inventory as a copier would. */
 async function recordMirrorLag(client: ClusterClient): Promise<void> {
   const { topicId } = await client.topic(mirroredTopic)
   const mirror = { topicId, sourceClusterId: 'source', sourceTopicId: topicId, details: '' }
@@ -114,12 +114,19 @@ async function recordMirrorLag(client: ClusterClient): Promise<void> {
     const topics = [{ ...mirror, expectedRevision, state }]
     await client.request(privateApis.alterMirrors, { validateOnly: false, topics })
   }
-  const metadata = JSON.stringify({ sourceEndOffset: 1, copiedOffset: 0, schemasAtMs: 0 })
-  await client.request(privateApis.commitMirrorOffsets, {
-    groupId: '__trimaran_mirror_observations',
-    isShareGroup: false,
-    topics: [{ topicId, revision: 2, partitions: [{ partition: 0, offset: 0, metadata }] }],
-  })
+  const section = { checkedAtMs: 0, differences: [{ name: 'a', reason: '' }], omittedCount: 0 }
+  const stored = {
+    inventory: { selection: { topics: [], exclude: [] }, sections: { topic: section } },
+    observations: { sourceEndOffset: 1, copiedOffset: 0 },
+  }
+  for (const [name, value] of Object.entries(stored)) {
+    const partitions = [{ partition: 0, offset: 0, metadata: JSON.stringify(value) }]
+    await client.request(privateApis.commitMirrorOffsets, {
+      groupId: `__trimaran_mirror_${name}`,
+      isShareGroup: false,
+      topics: [{ topicId, revision: 2, partitions }],
+    })
+  }
 }
 
 function produce(client: ClusterClient, topicId: string, bytes: number): Promise<unknown> {

@@ -74,8 +74,9 @@ import {
 } from './lifecycle/lifecycle.ts'
 import { LogDirReporter } from './jbod.lazy.ts'
 import { BrokerMetrics } from './metrics/metrics.ts'
-import { describeCutover } from './mirror.lazy.ts'
-import type { CutoverHeartbeats, CutoverStatus } from './mirror/cutovers.ts'
+import { describeProgress } from './mirror.lazy.ts'
+import type { CutoverHeartbeats } from './mirror/cutovers.ts'
+import type { MirrorProgress } from './mirror/progress.ts'
 import { ProducerIds } from './produce/producer-ids.ts'
 import { MetadataPropagation } from './admin/propagation.ts'
 import { RecentlyFencedBrokers } from './metadata/recently-fenced.ts'
@@ -428,11 +429,14 @@ export class Broker implements MetadataPublisher {
     }
   }
 
-  /** Null unless the topic is a mirror with an unfinished cutover. */
-  cutoverOf(topic: TopicImage): CutoverStatus | null {
+  /** Null unless records are moving to or from the topic. */
+  mirrorProgressOf(topic: TopicImage): MirrorProgress | null {
     if (!isMigrating(topic)) return null
     const { clock } = this.#options.ports
-    return describeCutover({ clock, cutoverHeartbeats: this.#cutoverHeartbeats }, topic)
+    return describeProgress(
+      { clock, groups: this.groups, cutoverHeartbeats: this.#cutoverHeartbeats },
+      topic,
+    )
   }
 
   get groups(): GroupCoordinator {

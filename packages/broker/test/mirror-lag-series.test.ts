@@ -84,16 +84,10 @@ test('above the series limit, offsets are summed and the oldest age remains', ()
   expect([lags, ages]).toEqual([{ '': 2 * count }, { '': 300 }])
 })
 
-test('the schemas have the age of their latest copy, which only one of several copiers makes', () => {
-  const copies = { a: {}, b: { schemasAtMs: nowMs - 900_000 }, c: { schemasAtMs: nowMs - 7000 } }
-  const ageIn = (...names) =>
-    scrape(
-      names.map(name => topic(name)),
-      name => observed(0, 1, copies[name]),
-    ).schemas_age_seconds
-  expect([ageIn('a'), ageIn('a', 'b'), ageIn('c', 'b')]).toEqual([
-    undefined,
-    { '': 900 },
-    { '': 7 },
-  ])
+test('a topic that the source has deleted is stopped, but does not fall behind', () => {
+  expect(scrape([topic('a')], () => observed(5, 300, { stop: 'deleted' }))).toMatchObject({
+    lag_age_seconds: { a: 0 },
+    group_offsets_age_seconds: { a: 0 },
+    stopped_partitions: { a: 1 },
+  })
 })

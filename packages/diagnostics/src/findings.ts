@@ -23,6 +23,7 @@ import {
 import { cutoverInterrupted } from './findings/cutovers.ts'
 import { deadLettersStalled } from './findings/dead-letters.ts'
 import { deadLettersDropped } from './findings/dropped-dead-letters.ts'
+import { mirrorIncomplete } from './findings/mirror-inventory.ts'
 import { fetchStalled, produceStalled } from './findings/stalled-requests.ts'
 import { tierConflict, tierFailing, tierLag, tierUnavailable } from './findings/tier.ts'
 import { Remedies } from './remedies.ts'
@@ -60,6 +61,7 @@ const rules: Readonly<Record<HealthRuleName, HealthRule>> = {
   retention: retentionDeletions,
   fragile: reducedRedundancy,
   tierLag,
+  mirrorIncomplete,
   warning: nodeWarnings,
 }
 

@@ -111,15 +111,27 @@ export interface MirrorSnapshot {
   readonly sourceClusterId: string
   /** An unfinished promotion or return, with the arguments of its `trimaran mirror` command. */
   readonly cutover?: { readonly command: string; readonly isRunning: boolean } | null | undefined
+  /** The kinds of items that need attention, if a copier stores its inventory with this topic. */
+  readonly inventory?:
+    | readonly {
+        readonly kind: string
+        readonly differenceCount: number
+        readonly isOutdated: boolean
+      }[]
+    | undefined
 }
 
-/** A cutover is running if any broker receives its heartbeats, as one may just have started. */
+/**
+ * A cutover is running if any broker receives its heartbeats, as one may just have started. Only
+ * one broker has the inventory.
+ */
 export function mergeMirrorReports(
   newest: MirrorSnapshot,
   reports: readonly (MirrorSnapshot | null)[],
 ): MirrorSnapshot {
   const { cutover } = newest
-  if (!cutover) return newest
+  const inventory = reports.find(each => each?.inventory?.length)?.inventory
+  if (!cutover) return inventory ? { ...newest, inventory } : newest
   const isRunning = reports.some(each => each?.cutover?.isRunning)
   return { ...newest, cutover: { ...cutover, isRunning } }
 }

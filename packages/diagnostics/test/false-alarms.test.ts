@@ -20,8 +20,8 @@ const after = (...events) => ({ events })
 const withNode = node => ({ node })
 const withProblem = (kind, timeMs = -1) =>
   withNode({ replicaProblems: [{ topic: 'orders', partition: 0, kind, timeMs }] })
-const withMirror = (state, cutover) => ({
-  topic: { mirror: { state, sourceClusterId: 'old', cutover } },
+const withMirror = (state, cutover, inventory?) => ({
+  topic: { mirror: { state, sourceClusterId: 'old', cutover, inventory } },
 })
 const cannotReach = nodeId =>
   withNode({ unreachable: [{ nodeId, address: 'host:9093', reason: 'ECONNREFUSED' }] })
@@ -243,6 +243,14 @@ const situations = {
       'a running promotion': withMirror('mirroring', { command: 'promote', isRunning: true }),
       'a running return': withMirror('frozen', { command: 'back', isRunning: true }),
       'a return on nodes that do not report its heartbeats': withMirror('frozen', null),
+    },
+  },
+  // mirror/test/inventory/standby.ci.test.ts
+  mirrorIncomplete: {
+    fires: withMirror('mirroring', null, [{ kind: 'user', differenceCount: 1, isOutdated: false }]),
+    quiet: {
+      'a mirror without differences': withMirror('mirroring', null, []),
+      'a mirror on nodes that report no inventory': withMirror('mirroring', null),
     },
   },
   // broker/test/share/dead-letters.ci.test.ts

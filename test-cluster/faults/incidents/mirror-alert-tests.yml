@@ -59,17 +59,38 @@ tests:
       - expr: count_over_time(ALERTS{alertname="TrimaranMirrorLag", alertstate="firing"}[30m])
         eval_time: 30m
         exp_samples: []
-  - name: a subject conflicts after ten minutes
+  - name: a topic is missing from minute 5 on, and a user only during one scrape
     interval: 1m
     input_series:
-      - series: trimaran_mirror_schemas_age_seconds{job="a"}
-        values: 5x9 5+60x20
+      - series: trimaran_mirror_difference{job="a", kind="topic", name="refunds"}
+        values: _x5 1x10
+      - series: trimaran_mirror_difference{job="a", kind="user", name="webshop"}
+        values: _x5 1 stale
     alert_rule_test:
-      - { eval_time: 24m, alertname: TrimaranMirrorSchemasStale, exp_alerts: [] }
-      - eval_time: 26m
-        alertname: TrimaranMirrorSchemasStale
+      - { eval_time: 7m, alertname: TrimaranMirrorIncomplete, exp_alerts: [] }
+      - eval_time: 8m
+        alertname: TrimaranMirrorIncomplete
         exp_alerts:
-          - exp_labels: { severity: warning, job: a }
+          - exp_labels: { severity: warning, job: a, kind: topic, name: refunds }
             exp_annotations:
-              summary: A mirror lacks schemas, so some records may be undecodable after a failover.
-              description: The output of "trimaran mirror run" names the subject or the registry.
+              summary: A mirror differs from its source in the topic refunds.
+              description: >-
+                A failover would leave it behind. "trimaran mirror status" shows the cause and the
+                fix.
+  - name: the source's registry fails after ten minutes
+    interval: 1m
+    input_series:
+      - series: trimaran_mirror_inventory_age_seconds{job="a", kind="subject"}
+        values: 5x9 5+60x20
+      - series: trimaran_mirror_inventory_age_seconds{job="a", kind="topic"}
+        values: 5x30
+    alert_rule_test:
+      - { eval_time: 22m, alertname: TrimaranMirrorInventoryStale, exp_alerts: [] }
+      - eval_time: 24m
+        alertname: TrimaranMirrorInventoryStale
+        exp_alerts:
+          - exp_labels: { severity: warning, job: a, kind: subject }
+            exp_annotations:
+              summary: A mirror is no longer comparing each subject with its source.
+              description: >-
+                The copier is down, or cannot read them. "trimaran mirror status" shows the cause.

@@ -14,7 +14,7 @@ import { errorCodes, privateApis, type RequestOf, type ResponseOf } from '@trima
 import type { HostedPartition } from '@trimaran/replication'
 import { checkedByHandler } from '../access/rules.ts'
 import { isStallVisible } from '../access/visible-events.ts'
-import { describeCutover } from '../mirror.lazy.ts'
+import { describeProgress } from '../mirror.lazy.ts'
 import { visibleTierStatus } from '../tiering.lazy.ts'
 import { type AdminContext, withFixedImage } from '../dispatch/context.ts'
 import { handler } from '../dispatch/handler.ts'
@@ -198,7 +198,7 @@ function* describeTopic(
     mirror:
       mirror === undefined || mirror.state === 'none'
         ? null
-        : { ...mirror, cutover: describeCutover(context, { id, mirror }) },
+        : { ...mirror, ...describeProgress(context, { id, name, mirror }) },
     addingReplicas,
     replicas,
   }

@@ -82,6 +82,8 @@ export interface AdminServices {
   readonly stalls?: Pick<StallDetector, 'active'>
   /** Absent on a controller's listeners. */
   readonly cutoverHeartbeats?: CutoverHeartbeats
+  /** Absent on a controller's listeners. */
+  readonly groups?: Pick<GroupCoordinator, 'fetchOffsets'>
 }
 
 /** The services available to all handlers of a broker. There is one instance per broker. */

@@ -4,7 +4,7 @@ import { isMigrating, type TopicImage } from '@trimaran/metadata'
 import type { Broker } from '../broker.ts'
 import { endOffsetReader, type RemoteEndOffsets } from './group-end-offsets.ts'
 import { writeGroupMetrics } from './group-series.ts'
-import { writeMirrorMetrics } from '../mirror.lazy.ts'
+import { writeInventoryMetrics, writeMirrorMetrics } from '../mirror.lazy.ts'
 import { writePartitionMetrics } from './partition-series.ts'
 import { writeQuotaMetrics } from '../quotas/quota-series.ts'
 
@@ -24,7 +24,9 @@ function* writeMirrors(
 ): Steps {
   const mirrors: TopicImage[] = []
   yield* scanInSteps(image.topicsById.values(), each => isMigrating(each) && mirrors.push(each))
-  if (mirrors.length > 0) yield* writeMirrorMetrics(write, { image, groups }, mirrors, nowMs, limit)
+  if (mirrors.length === 0) return
+  yield* writeMirrorMetrics(write, { image, groups }, mirrors, nowMs, limit)
+  yield* writeInventoryMetrics(write, groups, mirrors, nowMs, limit)
 }
 
 /** Writes the per-partition, per-group, per-mirror and per-client quota metrics. */

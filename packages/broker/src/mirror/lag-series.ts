@@ -77,12 +77,6 @@ const topicFamilies: readonly PerItemGauge<TopicRow>[] = [
   },
 ]
 
-const schemasAge: PerItemGauge<number> = {
-  name: 'trimaran_mirror_schemas_age_seconds',
-  help: 'Time since all schemas were last copied; absent if they are not copied',
-  value: ageMs => ageMs / 1000,
-}
-
 const topicLabels = ({ topic }: { readonly topic: string | null }): string =>
   topic === null ? '' : labelText({ topic })
 const partitionLabels = (each: PartitionRow): string =>
@@ -115,12 +109,16 @@ const newRow = (topic: string | null): TopicRow => ({
   stoppedCount: 0,
 })
 
+/** A topic that the source has deleted cannot fall behind, and must not mask a dead copier. */
+const isRetired = ({ stop }: MirrorObservation): boolean => stop === 'deleted'
+
 /** An unknown age is infinite, so that an alert also covers a copier that has never reported. */
 function addTo(row: TopicRow, observation: MirrorObservation, nowMs: number): void {
+  if (observation.stop !== null) row.stoppedCount++
+  if (isRetired(observation)) return
   const ageOf = (atMs: number | null): number => observationAgeMs(atMs, nowMs) ?? Infinity
   row.lagAgeMs = Math.max(row.lagAgeMs, ageOf(observation.observedAtMs))
   row.groupOffsetsAgeMs = Math.max(row.groupOffsetsAgeMs, ageOf(observation.groupOffsetsAtMs))
-  if (observation.stop !== null) row.stoppedCount++
 }
 
 /** Only the coordinator of the observations writes anything. `nowMs` is the wall-clock time. */
@@ -135,8 +133,6 @@ export function* writeMirrorMetrics(
   const rows: TopicRow[] = []
   const total = newRow(null)
   let isCoordinator = true
-  // The registry is copied as a whole, by one of the copiers, so the latest copy counts.
-  let schemasAgeMs = Infinity
   for (const topic of topics) {
     yield
     if (!needsCopier(topic)) continue
@@ -145,10 +141,8 @@ export function* writeMirrorMetrics(
     yield* scanInSteps(topic.partitions.keys(), partition => {
       const observation = readObservation(sources, topic.name, partition)
       if (observation === null) return void (isCoordinator = false)
-      partitions.add({ topic: topic.name, partition, observation })
+      if (!isRetired(observation)) partitions.add({ topic: topic.name, partition, observation })
       for (const each of [row, total]) addTo(each, observation, nowMs)
-      const ageMs = observationAgeMs(observation.schemasAtMs, nowMs) ?? Infinity
-      schemasAgeMs = Math.min(schemasAgeMs, ageMs)
     })
     // The coordinator can also move during the scan, and incomplete sums would be wrong.
     if (!isCoordinator) return
@@ -157,6 +151,4 @@ export function* writeMirrorMetrics(
   // Ages cannot be summed, as `ItemSeries` would do above its limit.
   const shown = rows.length > limit.max ? [total] : rows
   yield* writePerItemGauges(write, topicFamilies, shown, topicLabels, limit)
-  if (schemasAgeMs < Infinity)
-    yield* writePerItemGauges(write, [schemasAge], [schemasAgeMs], () => '', limit)
 }

@@ -67,10 +67,17 @@ export class OffsetCommit implements Operation<ClassicGroup>, OrderedCommit {
     return this.#accepts(metadata) ? errorCodes.NONE : errorCodes.OFFSET_METADATA_TOO_LARGE
   }
 
-  /** Kafka applies offset.metadata.max.bytes to characters, not bytes. */
+  /**
+   * Kafka applies offset.metadata.max.bytes to characters, not bytes. The hidden groups hold the
+   * state of mirrors, which must not depend on a limit for applications.
+   */
   #accepts(metadata: string | null): boolean {
     if (!metadata) return true
-    return metadata.length <= this.#config.offsetMetadataMaxBytes && fitsShortString(metadata)
+    const { offsetMetadataMaxBytes, hiddenGroupId } = this.#config
+    const isAllowed =
+      metadata.length <= offsetMetadataMaxBytes ||
+      (hiddenGroupId !== undefined && this.groupId.startsWith(hiddenGroupId))
+    return isAllowed && fitsShortString(metadata)
   }
 
   /** Stops as soon as the records exceed `batchBytesMax`, which the log would reject. */

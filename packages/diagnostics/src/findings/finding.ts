@@ -43,6 +43,7 @@ export type HealthRuleName =
   | 'retention'
   | 'fragile'
   | 'tierLag'
+  | 'mirrorIncomplete'
   | 'warning'
 
 export interface Finding {

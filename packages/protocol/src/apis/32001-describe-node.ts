@@ -215,6 +215,12 @@ const mirror = struct({
   sourceClusterId: string,
   /** See `CutoverStatus` in `broker/src/mirror/cutovers.ts`. */
   cutover: tagged(0, '0+', nullable(struct({ command: string, isRunning: boolean })), null),
+  /** See `InventoryFinding` in `broker/src/mirror/inventory.ts`. */
+  inventory: tagged(
+    1,
+    '0+',
+    array(struct({ kind: string, differenceCount: int32, isOutdated: boolean })),
+  ),
 })
 
 const topic = struct({

@@ -117,7 +117,7 @@ function* topicSnapshots({ image, config, broker }: StatusSources): Steps<TopicS
   const topics: TopicSnapshot[] = []
   yield* scanInSteps(image.topicsById.values(), topic => {
     const { name, partitions } = topic
-    const mirror = topic.mirror && { ...topic.mirror, cutover: observer?.cutoverOf(topic) ?? null }
+    const mirror = topic.mirror && { ...topic.mirror, ...observer?.mirrorProgressOf(topic) }
     const { minInsyncReplicas } = effectiveTopicConfig(image, config.properties, name)
     const minInSync = reportedMinIsr(minInsyncReplicas, partitions)
     topics.push({ name, minInSync, mirror, partitions })

@@ -122,6 +122,8 @@ function topicSnapshots(newest: NodeStatus, statuses: readonly NodeStatus[]): To
       mergeMirrorReports(mirror, reports.get(topic) ?? []),
     ]),
   )
+  for (const { topic, ...mirror } of brokers.flatMap(({ inventories = [] }) => inventories))
+    if (!mirrors.has(topic)) mirrors.set(topic, mirror)
   return Array.from(
     Map.groupBy(withBlockers, ({ topic }) => topic),
     ([name, partitions]) => ({

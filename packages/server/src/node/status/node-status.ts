@@ -14,6 +14,7 @@ import type { TierStatus } from '@trimaran/tiering/tier-status'
 import type {
   Broker,
   CutoverStatus,
+  InventoryFinding,
   HostedPartition,
   IncompleteReplica,
   LifecycleState,
@@ -109,14 +110,17 @@ export interface NodeStatus {
   /** Only nodes of release 0.7.0 drop dead letters, and report that here. */
   readonly deadLetterDrops?: readonly DeadLetterDrop[]
   /** The mirrors with an unfinished promotion or return. Absent if there are none. */
-  readonly cutovers?: readonly TopicCutover[]
+  readonly cutovers?: readonly (TopicMirror & { readonly cutover: CutoverStatus })[]
+  /** The mirrors that store an inventory with findings. Absent if there are none. */
+  readonly inventories?: readonly (TopicMirror & {
+    readonly inventory: readonly InventoryFinding[]
+  })[]
 }
 
-interface TopicCutover {
+interface TopicMirror {
   readonly topic: string
   readonly state: string
   readonly sourceClusterId: string
-  readonly cutover: CutoverStatus
 }
 
 export type { StrayStatus }
@@ -230,19 +234,27 @@ export function* scanNodeStatus(
   const incomplete = incompleteReplicasOf(sources)
   const summary = summarize(sources, replication, incomplete)
   const topics = yield* sortedTopics(sources.image)
-  const cutovers: TopicCutover[] = []
+  const cutovers: NonNullable<NodeStatus['cutovers']>[number][] = []
+  const inventories: NonNullable<NodeStatus['inventories']>[number][] = []
   yield* scanInSteps(topics, topic => {
-    const cutover = sources.broker?.cutoverOf(topic)
-    if (!cutover) return
+    const progress = sources.broker?.mirrorProgressOf(topic)
+    if (!progress) return
+    const { cutover, inventory } = progress
     const { state, sourceClusterId } = topic.mirror!
-    cutovers.push({ topic: topic.name, state, sourceClusterId, cutover })
+    const mirror = { topic: topic.name, state, sourceClusterId }
+    if (cutover) cutovers.push({ ...mirror, cutover })
+    if (inventory.length > 0) inventories.push({ ...mirror, inventory })
   })
   function* partitions(): Generator<PartitionStatus> {
     for (const topic of topics)
       for (const state of topic.partitions) yield partitionStatus(sources, incomplete, topic, state)
   }
   return {
-    summary: cutovers.length > 0 ? { ...summary, cutovers } : summary,
+    summary: {
+      ...summary,
+      ...(cutovers.length > 0 && { cutovers }),
+      ...(inventories.length > 0 && { inventories }),
+    },
     partitions: partitions(),
   }
 }
