@@ -92,7 +92,7 @@ test('the commands send heartbeats for as long as their cutover is unfinished', 
   const seen = new Set()
   const timer = setInterval(() => {
     for (const { broker, image } of nodes) {
-      const cutover = broker.cutoverOf(image.topicsByName.get('orders'))
+      const cutover = broker.mirrorProgressOf(image.topicsByName.get('orders'))?.cutover
       if (cutover) seen.add(`${cutover.command} ${cutover.isRunning}`)
     }
   }, 1)

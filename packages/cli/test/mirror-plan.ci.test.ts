@@ -241,7 +241,11 @@ test('a read-only user copies schemas from a secured registry, and a cutover can
   const rejection = { code: 2, stderr: expect.stringContaining('includes schemas') }
   await from.register('orders-value', { schema: '"long"' })
   expect(await mirror('admin', '-t orders --yes', 'promote')).toMatchObject(rejection)
-  expect(await mirror('admin', `${line} --yes --quiet-period 0`, 'promote')).toMatchObject({
+  // The target lacks the source's other users.
+  const leaving = '--leave-behind user:* --leave-behind acl:*'
+  expect(
+    await mirror('admin', `${line} ${leaving} --yes --quiet-period 0`, 'promote'),
+  ).toMatchObject({
     code: 0,
   })
   expect(await to.versions('orders-value')).toEqual([1, 2])

@@ -67,7 +67,11 @@ test('commands in the wrong order name the next step, and omit no topic silently
   await expectOutput('status -t shop.*', 0, /shop.a +mirroring/)
   await expectOutput('status -t other*', 1, /no mirror of other/)
   await expectOutput('back', 1, /is mirroring.*promote --cancel/)
-  await expectOutput('promote -y', 1, /stay on the source: other\..*--leave-behind/)
+  await expectOutput(
+    'promote -y',
+    1,
+    /other: The topic is not being mirrored.*--leave-behind=other/s,
+  )
   await expectOutput('promote -y --quiet-period 0 --leave-behind other', 0, /Promoted 1 topic/)
   await expectOutput('promote -y', 0, /already promoted/)
   await expectOutput('promote --cancel', 1, /is promoted.*mirror back/)
@@ -78,6 +82,10 @@ test('commands in the wrong order name the next step, and omit no topic silently
   await from.createTopic({ name: 'shop.b', partitions: 1 })
   await expectOutput(run, 0, /warning: shop.a: .*delete it on the target/)
   await from.createTopic({ name: 'shop.c', partitions: 1 })
-  await expectOutput('promote -t shop.*', 1, /stay on the source: shop.a, shop.c\./)
-  await expectOutput('promote', 1, /stay on the source: other, shop.a, shop.c\./)
+  await expectOutput('promote -t shop.*', 1, /add --leave-behind=shop.c --leave-behind=shop.a\n/)
+  await expectOutput(
+    'promote',
+    1,
+    /add --leave-behind=other --leave-behind=shop.c --leave-behind=shop.a\n/,
+  )
 }, 60_000)

@@ -50,8 +50,11 @@ test('without the source, it shows the last known lag and the ages', async () =>
   const times = { observedAtMs: minutesAgo(180), groupOffsetsAtMs: minutesAgo(300) }
   await observe(0, { sourceEndOffset: 8, copiedOffset: 0, ...times })
   await observe(1, {})
-  const { topics, ...recorded } = await json('status')
-  expect(recorded).toEqual({ code: 0, isSourceChecked: false })
+  const { topics, inventory, ...recorded } = await json('status')
+  expect(recorded).toEqual({ code: 0, isSourceChecked: false, differences: [] })
+  expect(inventory).toContainEqual(
+    expect.objectContaining({ kind: 'topic', count: 1, differenceCount: 0 }),
+  )
   const ages = { lagAgeMs: about(180), groupOffsetsAgeMs: about(300) }
   const running = { missedOffsets: 0, stop: null }
   expect(topics[0].partitions).toEqual([
@@ -103,11 +106,9 @@ test('an offline partition of the target does not hide the recorded lag', async 
 
 test("it reports the plan's findings, which do not affect the exit code", async () => {
   const { mirror, json } = await mirrored('shop')
-  await from.cluster.createTopic({ name: 'shop.new', partitions: 1 })
   await TransactionalProducer.open(from.client, { transactionalId: 'checkout' })
   await alterShareOffsets(from.client, 'workers', [{ topic: 'shop', partition: 0, offset: 0 }])
   const findings = [
-    ['warning', 'stay on the source: shop.new.'],
     ['error', 'Share group workers is not drained'],
     ['warning', 'the transactional IDs checkout.'],
     ['info', 'Producers have recently written'],
@@ -121,6 +122,15 @@ test("it reports the plan's findings, which do not affect the exit code", async 
     expect(stdout).toContain(text)
   }
   expect(stdout).not.toContain('error:')
+})
+
+test('a selected topic that has no mirror is an error, even if no copier has seen it', async () => {
+  const { json } = await mirrored('store')
+  await from.cluster.createTopic({ name: 'store.new', partitions: 1 })
+  expect(await json(`status ${source}`)).toMatchObject({
+    code: 1,
+    differences: [{ kind: 'topic', name: 'store.new' }],
+  })
 })
 
 test('after a failover, it detects a source that has returned with other records', async () => {

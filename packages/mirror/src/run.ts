@@ -65,11 +65,11 @@ async function planRun(context: MirrorContext, options: RunOptions): Promise<Mir
   const plan = await planMirror(context, options)
   const blocking = plan.issues.filter(each => each.blocksCopy)
   const resumed = namesOf(plan.topics.filter(each => each.action === 'resume'))
-  if (!options.followNewTopics || blocking.length === 0 || resumed.length === 0) return plan
+  if (!options.isContinuous || blocking.length === 0 || resumed.length === 0) return plan
   const reduced = await planMirror(context, { ...options, topics: resumed })
   if (!reduced.issues.some(each => each.blocksCopy))
     for (const { message } of blocking) context.onEvent({ kind: 'warning', message })
-  return reduced
+  return { ...reduced, selection: plan.selection, awaitedTopics: plan.awaitedTopics ?? [] }
 }
 
 /** Once the schemas have been copied, the target exports their age, and an alert covers faults. */
@@ -81,13 +81,11 @@ async function hasCopiedSchemas({ target }: MirrorContext): Promise<boolean> {
 
 export async function runMirror(context: MirrorContext, options: RunOptions): Promise<CopyResult> {
   const { bytesPerSecond, untilCaughtUp = false, schemas } = options
-  const followNewTopics = options.followNewTopics && !untilCaughtUp
   const isContinuous = !untilCaughtUp
   // A running copier only reports a fault of the registries, so one must not prevent a restart.
   const resumesSchemas = isContinuous && schemas !== undefined && (await hasCopiedSchemas(context))
   const plan = await planRun(context, {
     ...options,
-    followNewTopics,
     isContinuous,
     ...(resumesSchemas && { schemas: undefined, skipSchemas: true }),
   })
@@ -104,8 +102,8 @@ export async function runMirror(context: MirrorContext, options: RunOptions): Pr
   })
   const standby = new Standby(
     context,
-    { ...options, followNewTopics },
-    { sourceClusterId: plan.sourceClusterId, topics, stopped: () => copier.stopped },
+    { ...options, isContinuous },
+    { ...plan, topics, stopped: () => copier.stopped, faults: () => copier.faults },
   )
   let outcome: CopyResult['outcome'] | null
   try {

@@ -4,6 +4,7 @@
  */
 import { UsageError } from '@trimaran/common/tool'
 import type { PlanIssue } from '@trimaran/metadata/migration/plan-issues'
+import type { Difference } from '@trimaran/metadata/mirror-inventory'
 import type { MirrorContext } from './context.ts'
 import { withChange, withDetails } from './cutover/details.ts'
 import { alterMirrors, describeMirrors, type Mirror, retryConflicts } from './target-state.ts'
@@ -22,13 +23,14 @@ export interface SchemaHooks {
 }
 
 export interface SchemaCopyOptions extends Partial<SchemaHooks> {
-  /** Copies the other subjects if some were recreated, instead of rejecting the whole pass. */
+  /** Copies the other subjects if some were recreated or are rejected, instead of failing. */
   readonly skipsConflicts?: boolean
 }
 
 export interface SchemaCopyResult {
-  /** Describes the subjects that were skipped. */
-  readonly skipped: readonly string[]
+  readonly subjectCount: number
+  /** The subjects that `skipsConflicts` has left incomplete. */
+  readonly skipped: readonly Difference[]
 }
 
 export interface SchemaAccess {

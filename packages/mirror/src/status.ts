@@ -4,6 +4,7 @@ import { findBlockingTransactions } from '@trimaran/admin/transaction-snapshot'
 import { toPartitionName } from '@trimaran/client/partition-name'
 import { sleepFor } from '@trimaran/common'
 import { planWarning } from '@trimaran/metadata/migration/plan-issues'
+import { isOutdated } from '@trimaran/metadata/mirror-inventory'
 import { observationAgeMs } from '@trimaran/metadata/mirror-observation'
 import { ClusterLogs } from './cluster-logs.ts'
 import type { MirrorContext } from './context.ts'
@@ -14,7 +15,10 @@ import { leaderPair, readRoutes, type Route } from './copy/routes.ts'
 import { withDetails } from './cutover/details.ts'
 import { findWrongFences } from './cutover/fence.ts'
 import { findLaterWrites } from './cutover/later-writes.ts'
-import { checkReadiness, findUnmirrored } from './plan/readiness.ts'
+import { takeInventory } from './inventory/current.ts'
+import { listItems } from './inventory/items.ts'
+import { divideTopics, readListing } from './inventory/topics.ts'
+import { checkReadiness } from './plan/readiness.ts'
 import {
   brokerTimeoutMs,
   byPartition,
@@ -31,6 +35,7 @@ import {
   type MirrorStatus,
   type PartitionStatus,
   type TopicStatus,
+  toInventoryStatus,
   toTopicStatus,
 } from './status/report.ts'
 import type { Mirror } from './target-state.ts'
@@ -183,10 +188,34 @@ const promotableTopics = ({ routes }: Sample): string[] => [
 
 /** A failure must not hide the comparison of the mirrored topics. */
 const findUncopiedTopics = (context: MirrorContext, patterns: readonly string[]) =>
-  findUnmirrored(context, patterns).then(
-    uncopiedTopics => ({ uncopiedTopics }),
-    (error: unknown) => ({ problem: `Cannot check for uncopied topics: ${failureMessage(error)}` }),
-  )
+  readListing(context)
+    .then(listing => divideTopics(context.target, listing, { topics: patterns }))
+    .then(
+      ({ unmirrored, replaced }) => ({ uncopiedTopics: [...unmirrored, ...replaced].toSorted() }),
+      (error: unknown) => ({
+        problem: `Cannot check for uncopied topics: ${failureMessage(error)}`,
+      }),
+    )
+
+/** The recorded groups and subjects have their own coordinator, whose failure must not hide the lag. */
+async function compareInventory(
+  context: MirrorContext,
+  sample: Sample,
+  patterns: readonly string[],
+) {
+  if (promotableTopics(sample).length === 0) return {}
+  const sections = await takeInventory(context, patterns).catch(failureMessage)
+  if (typeof sections === 'string') return { problem: `Cannot take the inventory: ${sections}` }
+  const nowMs = context.clock.wallMs()
+  const items = listItems(sections, each => isOutdated(each, nowMs))
+  return toInventoryStatus(sections, items, patterns, nowMs)
+}
+
+/** The current lag and stops of these mirrors, for a promotion that is only rehearsed. */
+export async function samplePartitions(context: MirrorContext, names: readonly string[]) {
+  const { lag, observations } = await takeSample(context, names)
+  return { lag, partitions: observations }
+}
 
 /** A second sample gives the rate, and shows whether a failure or a transaction persists. */
 const sampleIntervalMs = 1000
@@ -198,8 +227,10 @@ export async function mirrorStatus(
 ): Promise<MirrorStatus> {
   const first = await takeSample(context, patterns)
   const isSettled = first.lag === 0 && first.isHealthy
+  const inventory: Partial<MirrorStatus> = await compareInventory(context, first, patterns)
+  const exclude = inventory.differences?.flatMap(at => (at.kind === 'topic' ? at.name : []))
   const [findings] = await Promise.all([
-    checkReadiness(context, { topics: promotableTopics(first), patterns }),
+    checkReadiness(context, { topics: promotableTopics(first), patterns, exclude }),
     isSettled ? null : sleepFor(context.clock, sampleIntervalMs),
   ])
   const last = isSettled ? first : await takeSample(context, patterns)
@@ -219,6 +250,7 @@ export async function mirrorStatus(
     ),
     lag: last.lag,
     remainingMs: last.isHealthy ? estimateRemainingMs(first, last) : null,
+    ...inventory,
     issues: [...issues, ...findings],
     ...(hasFailedOver && (await findUncopiedTopics(context, patterns))),
   }

@@ -123,10 +123,6 @@ test('a missing API or a failure is reported, and the other checks still run', a
   expect(await check({ ...mirror, context: { ...mirror.context, source } })).toMatch(
     /^warning: Cannot check .* It is down\.$/,
   )
-  const promoting = { topics: [mirror.name], isPromoting: true }
-  expect(await checkReadiness({ ...mirror.context, source }, promoting)).toMatchObject([
-    { blocksCopy: true },
-  ])
 })
 
 test('a new topic is reported as not being mirrored, but a finished one is not', async () => {

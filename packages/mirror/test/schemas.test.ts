@@ -179,7 +179,8 @@ test('a standby skips only a recreated subject and those that reference it', asy
   const before = await target.exportVersion('item', 1)
   const { skipped } = await copy({ skipsConflicts: true })
   expect(skipped).toEqual([
-    expect.stringMatching(/version 1 of item has ID 2, but ID 1.*copied: item, order\./),
+    { name: 'item', reason: expect.stringContaining('delete it permanently on the target') },
+    { name: 'order', reason: expect.stringContaining('one that it references') },
   ])
   expect(await target.subjects()).toEqual(['item', 'other'])
   expect(await target.exportVersion('item', 1)).toEqual(before)
@@ -197,4 +198,27 @@ test('a standby writes nothing from another registry, in which an ID has another
   const before = await dump(targetTransport)
   await expect(copy({ skipsConflicts: true })).rejects.toThrow('also belongs to a different schema')
   expect(await dump(targetTransport)).toEqual(before)
+})
+
+test('a standby skips only the subject whose schema the target rejects', async () => {
+  for (const name of ['A', 'B', 'C']) await source.register(name, avro(name))
+  const body = JSON.stringify({ error_code: 42_201, message: 'Invalid schema' })
+  const to = new RegistryClient(request =>
+    request.method === 'POST' && request.url.startsWith('/subjects/B/versions')
+      ? Promise.resolve({ status: 422, body })
+      : targetTransport(request),
+  )
+  const { skipped } = await copy({ to, skipsConflicts: true })
+  expect(skipped).toEqual([{ name: 'B', reason: expect.stringContaining('Invalid schema') }])
+  expect([await target.subjects(), await target.setting('mode', 'B')]).toEqual([['A', 'C'], null])
+  await expect(copy({ to })).rejects.toThrow('Invalid schema')
+})
+
+test("a source that returns empty does not reset the target's compatibility level", async () => {
+  await source.setConfig(null, { compatibilityLevel: 'FULL' })
+  await source.register('orders', avro('Order'))
+  await copy()
+  registries[0] = memoryRegistry()
+  await copy()
+  expect(await target.config(null)).toMatchObject({ compatibilityLevel: 'FULL' })
 })

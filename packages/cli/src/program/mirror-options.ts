@@ -38,17 +38,25 @@ export interface MirrorCommandOptions extends SourceOptions, ClientCommandOption
 export const optionalSourceOptions = { ...mirrorOptions, '--source <host:port,…>': sourceServers }
 export interface OptionalSourceOptions extends Partial<SourceOptions>, ClientCommandOptions {}
 
+export const principalMapOption = {
+  '--principal-map <file>': 'a JSON object that renames principals: {"User:old": "User:new"}',
+}
+
 export const selectionOptions = {
   '-t, --topic <name>': repeatable(
-    'a topic, or a prefix that ends in *; without it, all topics, or those of the existing mirror',
+    'a topic, or a prefix that ends in *; without it, all topics, or the selection of the existing mirror',
   ),
-  '--exclude <name>': repeatable('a topic or prefix to leave out'),
+  '--exclude <name>': repeatable(
+    'a topic or prefix to leave out, or user:NAME, acl:PRINCIPAL or quota:ENTITY',
+  ),
+  ...principalMapOption,
   '--accept-unverified-source':
     'accept a source without topic IDs or leader epochs, whose data loss could go unnoticed',
 }
 export interface SelectionOptions {
   readonly topic: readonly string[]
   readonly exclude: readonly string[]
+  readonly principalMap?: string
   readonly acceptUnverifiedSource?: boolean
 }
 

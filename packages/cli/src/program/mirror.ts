@@ -3,6 +3,7 @@ import { commandGroup, defineCommand, repeatable, required, wholeNumber } from '
 import {
   mirrorOptions,
   optionalSourceOptions,
+  principalMapOption,
   schemaOptions,
   selectionOptions,
   sourceOptions,
@@ -45,25 +46,25 @@ export const mirror = commandGroup('mirror', 'copy a running Kafka cluster, keep
       '--throttle <bytes>': wholeNumber('limit for reading the source, in bytes per second', 1),
       '--until-caught-up': 'exit once the records that the source had at the start are copied',
       '--follow-new-topics':
-        'also mirror later topics that match --topic; without --topic, all topics, old or new',
+        'without --topic: select all topics, even if the existing mirror has fewer',
+      '--sync-access':
+        "keep the target's ACLs and quotas equal to the source's, including deletions",
       '--accept-gap <name[:partition]>': repeatable(
         'continue a topic or partition that has stopped because the source deleted uncopied records',
       ),
       ...mirrorOptions,
       ...schemaOptions,
     },
-    ignoredOptions: ({ untilCaughtUp }) => ({
-      followNewTopics: untilCaughtUp === true && 'with --until-caught-up',
-    }),
     examples: [
       'trimaran mirror run --source old:9092 -b new:9092',
-      'trimaran mirror run --source old:9092 -b standby:9092 --follow-new-topics',
+      'trimaran mirror run --source old:9092 -b standby:9092 --sync-access',
       'trimaran mirror run --source old:9092 --throttle 50000000 --until-caught-up',
     ],
     load: async () => (await import('../commands/mirror/run.ts')).run,
   }),
   defineCommand('status', {
-    description: 'show the lag and any problems; without --source, what the target has recorded',
+    description:
+      'show the lag and what the target lacks; without --source, what the target has recorded',
     options: { ...topicOption, ...optionalSourceOptions },
     ignoredOptions: ({ source }) => {
       const unused = source === undefined && 'without --source'
@@ -80,8 +81,9 @@ export const mirror = commandGroup('mirror', 'copy a running Kafka cluster, keep
     options: {
       ...cutoverOptions,
       '--leave-behind <name>': repeatable(
-        'accept that a topic without a mirror stays on the source; may be a prefix that ends in *',
+        'accept that the target lacks a topic, or an item such as user:NAME; may end in *',
       ),
+      '--dry-run': 'show what would happen, and change nothing',
       '--allow-running-producers': 'fence the source even if it is still receiving records',
       '--quiet-period <seconds>': wholeNumber(
         'how long the source must receive no records before it is fenced; 5 by default',
@@ -105,7 +107,7 @@ export const mirror = commandGroup('mirror', 'copy a running Kafka cluster, keep
         sourceFenced: lost,
         sourceRegistry: unused,
         allowStopped: sourceLost !== true && 'without --source-lost',
-        leaveBehind: unused,
+        leaveBehind: cancel === true && 'with --cancel',
         allowRunningProducers: unused,
         quietPeriod: unused || (allowRunningProducers === true && 'with --allow-running-producers'),
       }
@@ -113,9 +115,24 @@ export const mirror = commandGroup('mirror', 'copy a running Kafka cluster, keep
     examples: [
       'trimaran mirror promote --source old:9092 -b new:9092',
       'trimaran mirror promote --source old:9092 -b new:9092 --cancel',
+      'trimaran mirror promote --source-lost -b standby:9092 --dry-run',
       'trimaran mirror promote --source-lost -b standby:9092',
     ],
     load: async () => (await import('../commands/mirror/cutover.ts')).promoteTopics,
+  }),
+  defineCommand('salvage', {
+    description: 'after a failover, copy the records that only the returned source has',
+    options: {
+      '-t, --topic <name>': repeatable(
+        'a topic, or a prefix that ends in *; without it, all topics that have failed over',
+      ),
+      '--dry-run': 'show what would be copied, and change nothing',
+      ...yesOption,
+      ...mirrorOptions,
+      ...schemaOptions,
+    },
+    examples: ['trimaran mirror salvage --source old:9092 -b standby:9092 --dry-run'],
+    load: async () => (await import('../commands/mirror/salvage.ts')).salvageRecords,
   }),
   defineCommand('back', {
     description: 'return promoted topics to the source, with their newer records and group offsets',
@@ -172,7 +189,7 @@ export const mirror = commandGroup('mirror', 'copy a running Kafka cluster, keep
     description: "print the source's ACLs and quotas as a shell script, for review",
     options: {
       ...sourceOptions,
-      '--principal-map <file>': 'a JSON object that renames principals: {"User:old": "User:new"}',
+      ...principalMapOption,
       '--json': 'print JSON instead of a script',
     },
     examples: ['trimaran mirror export-access --source old:9092 --principal-map users.json'],

@@ -5,6 +5,7 @@
 import { partitionKey, sleepFor, TokenBucket } from '@trimaran/common'
 import { formatDuration } from '@trimaran/common/duration'
 import { CliError } from '@trimaran/common/tool'
+import type { Difference } from '@trimaran/metadata/mirror-inventory'
 import type { MirrorContext } from '../context.ts'
 import { followLeaderEpochs } from '../leader-epochs.ts'
 import { syncTopics } from '../plan/prepare.ts'
@@ -37,6 +38,8 @@ const tickMs = 50
 const refreshIntervalMs = 5000
 const topicSyncIntervalMs = 30_000
 const refreshAfterFailureMs = 500
+/** Longer than the restart of a broker. */
+const faultAfterMs = 60_000
 
 export class Copier {
   /** The partitions of the topics that are mirroring. */
@@ -57,6 +60,7 @@ export class Copier {
   /** The fraction of `#fetchBytes` that each source leader's quota allows. */
   readonly #fetchShares = new Map<number, number>()
   #progress = { offsets: -1, atMs: 0 }
+  #unsynced: readonly Difference[] = []
   #syncedAtMs: number
   #refreshedAtMs = -Infinity
   #failure: { readonly error: unknown } | null = null
@@ -83,6 +87,18 @@ export class Copier {
     return this.partitions.flatMap(({ route: { topic, partition }, stop }) =>
       stop === null ? [] : { topic, partition, ...stop },
     )
+  }
+
+  /** The topics that do not follow the source. One that it has deleted lacks nothing. */
+  get faults(): Difference[] {
+    const nowMs = this.#context.clock.monotonicMs()
+    const partitions = this.partitions.flatMap(({ route, stop, problem }) => {
+      if (stop !== null)
+        return stop.kind === 'deleted' ? [] : { name: route.topic, reason: stop.message }
+      if (problem === null || nowMs - problem.sinceMs < faultAfterMs) return []
+      return { name: route.topic, reason: `Cannot copy ${route.name}. ${problem.message}` }
+    })
+    return [...this.#unsynced, ...partitions]
   }
 
   get missed(): MissedPartition[] {
@@ -207,7 +223,8 @@ export class Copier {
 
   async #syncTopics(): Promise<void> {
     try {
-      this.syncProblems = await syncTopics(this.#context, this.#options.topics)
+      this.#unsynced = await syncTopics(this.#context, this.#options.topics)
+      this.syncProblems = this.#unsynced.map(each => each.reason)
       // Its warnings are printed when the command starts.
       await followLeaderEpochs(this.#context, this.#options.topics)
     } catch (error) {

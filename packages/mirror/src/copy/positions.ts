@@ -12,6 +12,7 @@ import {
   withLeader,
 } from '../requests.ts'
 import { type Checkpoint, readCheckpoints, resumeOffset } from './checkpoints.ts'
+import { isCompactedEpoch } from './compacted-epochs.ts'
 import { checkGaps, hasGap } from './gaps.ts'
 import { onSource, type Route } from './routes.ts'
 import { isGap, isRejected, isUnreadable, type Stop, stopOf } from './stops.ts'
@@ -108,7 +109,7 @@ export async function readPositions(
   const targets = await withLeader(context, ['target', targetLeaderId], leader =>
     requestMirrorEnds(leader, partitions),
   )
-  const results = routes.map((route, index) => {
+  const verify = async (route: Route, index: number): Promise<Result> => {
     const [checkpoint, source, target] = [checkpoints[index]!, sources[index]!, targets[index]!]
     const epochEnd = epochEnds.get(route.name)
     const problem =
@@ -124,7 +125,15 @@ export async function readPositions(
         ? source.start
         : resumeOffset(checkpoint, target.logEndOffset)
     const position = { checkpoint, source, target, offset }
-    return { ...position, stop: findStop(route, position, epochEnd) }
-  })
+    const stop = findStop(route, position, epochEnd)
+    if (stop?.kind !== 'truncated' || epochEnd === undefined) return { ...position, stop }
+    const isIntact = await isCompactedEpoch(context, route, position, epochEnd).catch(
+      failureMessage,
+    )
+    if (typeof isIntact === 'string') return isIntact
+    const known = { ...epochEnd, leaderEpoch: checkpoint.epoch }
+    return { ...position, stop: isIntact ? findStop(route, position, known) : stop }
+  }
+  const results = await Promise.all(routes.map(verify))
   return decideGaps(context, routes, results, decidesGap)
 }

@@ -18,7 +18,7 @@ import { type CutoverTopic, type TopicChange, withChange, withDetails } from './
 export interface CutoverOptions extends SchemaAccess {
   /** Names, or prefixes that end in `*`. The default is every topic in a suitable state. */
   readonly topics?: readonly string[] | undefined
-  /** Names or prefixes of the source's topics that have no mirror, and are to stay there. */
+  /** Names or prefixes of the inventory's items that may stay on the source. */
   readonly leaveBehind?: readonly string[] | undefined
   /** Requests consent to the described changes on the source. */
   readonly confirm: (changes: readonly string[]) => Promise<boolean>

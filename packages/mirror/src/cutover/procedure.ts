@@ -37,24 +37,33 @@ export interface Procedure {
   repairFence(current: Cutover): Promise<unknown>
 }
 
-/**
- * Returns the selected topics, including those that had already moved, and the groups whose offsets
- * this command copied.
- */
-export async function cutOver(context: MirrorContext, options: CutoverOptions, steps: Procedure) {
+/** `selected` includes the topics that have already moved, and `cutover` only the others. */
+export async function selectCutover(
+  context: MirrorContext,
+  options: CutoverOptions,
+  steps: Procedure,
+) {
   const { all, selected } = await selectMirrors(context, { topics: options.topics }, steps.states)
   requireConfirmed(all)
   requireSchemaAccess(options, all)
   const cutover = selected.filter(each => each.state !== steps.finalState)
   await steps.checkSelection?.(selected, options)
-  const result = { topics: namesOf(selected.topics), groups: [] as string[] }
-  if (cutover.topics.length === 0) {
+  if (cutover.topics.length === 0)
     context.onEvent({ kind: 'info', message: `The topics were already ${steps.finalState}.` })
-    return result
-  }
   const arrived = new Set(namesOf(all.filter(each => steps.arrivedStates.includes(each.state))))
   const mayLeave = (topic: string) => options.allowSplitGroups === true || arrived.has(topic)
   const direction = { from: cutover[steps.from], to: cutover[steps.to], mayLeave }
+  return { selected, cutover, direction }
+}
+
+/**
+ * Returns the selected topics, including those that had already moved, and the groups whose offsets
+ * this command copied.
+ */
+export async function cutOver(context: MirrorContext, options: CutoverOptions, steps: Procedure) {
+  const { selected, cutover, direction } = await selectCutover(context, options, steps)
+  const result = { topics: namesOf(selected.topics), groups: [] as string[] }
+  if (cutover.topics.length === 0) return result
   try {
     // Most rejections occur in this first pass, while the source is untouched.
     const producers = await ProducerWatch.start(cutover, direction.from, options)

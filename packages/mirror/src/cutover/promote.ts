@@ -3,6 +3,8 @@ import type { BoundsByName } from '../cluster-logs.ts'
 import type { MirrorContext } from '../context.ts'
 import { drain } from '../copy/drain.ts'
 import { reportMissed } from '../copy/missed-offsets.ts'
+import { takeInventory } from '../inventory/current.ts'
+import { checkLeftBehind, listItems } from '../inventory/items.ts'
 import { followLeaderEpochs } from '../leader-epochs.ts'
 import { syncTopics } from '../plan/prepare.ts'
 import { checkReadiness } from '../plan/readiness.ts'
@@ -38,16 +40,14 @@ import type { ProducerWatch } from './producer-watch.ts'
 
 async function catchUp(cutover: Cutover, bounds: BoundsByName, options: { pads: boolean }) {
   cutover.progress('Copying the remaining records')
-  rejectIfAny(await syncTopics(cutover.context, namesOf(cutover.topics)))
+  const unsynced = await syncTopics(cutover.context, namesOf(cutover.topics))
+  rejectIfAny(unsynced.map(each => each.reason))
   const stopped = await drain(cutover.context, endsByTopic(bounds.values()), options)
   rejectIfAny(stopped.map(each => each.message))
 }
 
-async function fenceSource(
-  cutover: Cutover,
-  options: CutoverOptions,
-  producers: ProducerWatch,
-): Promise<void> {
+/** Returns the topics with the values that their fence replaces, once the source accepts it. */
+export async function planFence(cutover: Cutover, options: Pick<CutoverOptions, 'sourceFenced'>) {
   const current = await agreedConfigs(cutover.source)
   const problems: string[] = []
   const planned = cutover.topics.map(topic => {
@@ -68,6 +68,15 @@ async function fenceSource(
     problems,
     'Cannot fence the source. If you block its producers yourself, add --source-fenced.',
   )
+  return { planned, changes }
+}
+
+async function fenceSource(
+  cutover: Cutover,
+  options: CutoverOptions,
+  producers: ProducerWatch,
+): Promise<void> {
+  const { planned, changes } = await planFence(cutover, options)
   if (changes.size > 0) await requireConsent(options, [describeFencing(namesOf(planned))])
   await producers.awaitQuietPeriod()
   cutover.progress('Fencing the source')
@@ -90,7 +99,29 @@ const isWritableOnSource = ({ state, step }: CutoverTopic): boolean =>
     ? step !== 'promoting' && step !== 'failing-over'
     : state === 'returned' || step === 'replaying'
 
-const promotion: Procedure = {
+/** Compares the clusters again, because the copier may have stopped. Also reports the readiness. */
+export async function checkInventory({ context, topics }: Cutover, options: CutoverOptions) {
+  const { topics: patterns } = options
+  const promoted = namesOf(topics)
+  // The promotion copies the groups and the subjects itself, and has exact checks for them.
+  const {
+    group: _,
+    subject: __,
+    ...sections
+  } = await takeInventory(context, patterns, { checksAllTopics: true })
+  const items = listItems(sections, () => true)
+  const selected = new Set(promoted)
+  for (const { name, state } of await describeMirrors(context.target))
+    if ((state === 'preparing' || state === 'mirroring') && !selected.has(name))
+      items.push({ kind: 'topic', name, reason: 'Its copy has just begun. Repeat the command.' })
+  const result = checkLeftBehind(context, items, { ...options, promoted })
+  const exclude = result.leftBehind.flatMap(each => (each.kind === 'topic' ? each.name : []))
+  const scope = { topics: promoted, patterns, exclude, isPromoting: true }
+  rejectIfBlocked(await checkReadiness(context, scope), context)
+  return result
+}
+
+export const promotion: Procedure = {
   from: 'source',
   to: 'target',
   states: ['preparing', 'mirroring', 'promoted'],
@@ -104,10 +135,9 @@ const promotion: Procedure = {
         `${listNames(lost)}: After a promotion with --source-lost, this command neither fences the source nor copies its remaining records, so both clusters may accept writes. Keep all applications away from the source. "trimaran mirror status" compares the clusters.`,
       )
   },
-  async checkReadiness({ context, topics }, options) {
-    const { topics: patterns, leaveBehind: exclude } = options
-    const scope = { topics: namesOf(topics), patterns, exclude, isPromoting: true }
-    rejectIfBlocked(await checkReadiness(context, scope), context)
+  async checkReadiness(cutover, options) {
+    const { rejection } = await checkInventory(cutover, options)
+    if (rejection !== null) throw rejection
   },
   async blockWrites(cutover, { bounds }, options, producers) {
     for (const warning of await followLeaderEpochs(cutover.context, namesOf(cutover.topics)))

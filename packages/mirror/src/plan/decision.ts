@@ -6,14 +6,15 @@ import {
   planWarning,
   promotionError,
 } from '@trimaran/metadata/migration/plan-issues'
+import type { SelectionOptions } from '../inventory/store.ts'
 import { describeByText } from '../rejection.ts'
 import type { SchemaAccess } from '../schemas.ts'
 import type { Mirror } from '../target-state.ts'
 import type { SourceTopic, TargetFacts, TargetTopic } from './facts.ts'
 import { configValue, isFenced, minIsrKey, translateConfigs } from './mirrored-configs.ts'
-import { isCopying, type TopicPatterns } from './selection.ts'
+import { isCopying } from './selection.ts'
 
-export interface PlanOptions extends TopicPatterns, SchemaAccess {
+export interface PlanOptions extends SelectionOptions, SchemaAccess {
   /** Accepts a source without topic IDs or leader epochs. */
   readonly acceptUnverifiedSource?: boolean | undefined
   /** The copy runs until the promotion, so it can wait for a revoked permission to return. */

@@ -1,5 +1,8 @@
 import { type PlanIssue, promotionError } from '@trimaran/metadata/migration/plan-issues'
+import type { Selection } from '@trimaran/metadata/mirror-inventory'
 import type { MirrorContext } from '../context.ts'
+import { readSelection } from '../inventory/store.ts'
+import { divideTopics } from '../inventory/topics.ts'
 import { listNames, namesOf, Rejection } from '../rejection.ts'
 import { listTopics } from '../requests.ts'
 import { requireSchemaAccess } from '../schemas.ts'
@@ -14,6 +17,8 @@ export type { PlanOptions }
 export interface MirrorPlan {
   readonly sourceClusterId: string
   readonly targetClusterId: string
+  /** A continuous copy also mirrors the topics that match it later. */
+  readonly selection: Selection
   readonly topics: readonly PlannedTopic[]
   /** Selected mirrors whose source topic is deleted or hidden, if the copy is continuous. */
   readonly awaitedTopics?: readonly string[]
@@ -47,14 +52,26 @@ export async function planMirror(
   const mirrors = all.filter(each => each.sourceClusterId === sourceClusterId)
   requireConfirmed(mirrors)
   requireSchemaAccess(options, mirrors)
-  const { topics: patterns, exclude = [] } = options
+  const selection = await readSelection(target, mirrors, options)
+  const [patterns, exclude] = [options.topics, selection.exclude]
+  const isInherited = patterns.length === 0 && mirrors.length > 0 && !selection.isAssumed
+  const listing = { sourceClusterId, available, mirrors: all }
+  const added =
+    isInherited && selection.topics.length > 0
+      ? (await divideTopics(target, listing, selection)).unmirrored
+      : []
   const missing = mirrors.filter(each => isCopying(each) && !available.has(each.name))
   const isAwaited = ({ name, state }: Mirror): boolean =>
     state === 'mirroring' &&
     (patterns.length === 0 || matchesAny(patterns, name)) &&
     !matchesAny(exclude, name)
   const awaitedTopics = options.isContinuous ? namesOf(missing.filter(isAwaited)) : []
-  const { names, issues } = selectTopics([...available.values()], mirrors, options, awaitedTopics)
+  const { names, issues } = selectTopics(
+    [...available.values()],
+    mirrors,
+    { topics: patterns, exclude },
+    { awaited: awaitedTopics, added },
+  )
   if (missing.length > 0)
     issues.push(
       promotionError(
@@ -76,6 +93,7 @@ export async function planMirror(
   return {
     sourceClusterId,
     targetClusterId,
+    selection,
     topics: decision.topics,
     ...(awaitedTopics.length > 0 && { awaitedTopics }),
     issues,

@@ -7,6 +7,7 @@ import { alterConfigs, topicResource } from '@trimaran/admin/configs'
 import { splitIntoChunks } from '@trimaran/admin/request-round'
 import { createPartitions, createTopics } from '@trimaran/admin/topics'
 import { type ClusterClient, RetriableError } from '@trimaran/client'
+import type { Difference } from '@trimaran/metadata/mirror-inventory'
 import { errorCodes, errorInfo } from '@trimaran/protocol'
 import type { MirrorContext } from '../context.ts'
 import { followLeaderEpochs } from '../leader-epochs.ts'
@@ -31,7 +32,7 @@ export async function prepareTarget(context: MirrorContext, plan: MirrorPlan): P
   }
   const added = plan.topics.filter(({ action }) => action !== 'resume')
   if (added.length > 0) await start(target, plan.sourceClusterId, added)
-  const problems = await syncTopics(context, namesOf(plan.topics))
+  const problems = (await syncTopics(context, namesOf(plan.topics))).map(each => each.reason)
   problems.push(...(await followLeaderEpochs(context, namesOf(plan.topics))))
   for (const message of problems) onEvent({ kind: 'warning', message })
 }
@@ -77,17 +78,21 @@ async function start(
 export async function syncTopics(
   context: MirrorContext,
   topics: readonly string[],
-): Promise<string[]> {
+): Promise<Difference[]> {
   const { source, target, onEvent } = context
   return target.retry(async () => {
-    const problems: string[] = []
-    const record = (change: string, results: readonly ItemStatus[]): void => {
+    const problems: Difference[] = []
+    const report = (name: string, reason: string): void => void problems.push({ name, reason })
+    const record = (name: string, change: string, results: readonly ItemStatus[]): void => {
       const failed = results.find(({ errorCode }) => errorCode !== errorCodes.NONE)
       if (failed === undefined)
-        onEvent({ kind: 'info', message: `Changed ${change}, as on the source.` })
+        onEvent({ kind: 'info', message: `Changed ${name} to ${change}, as on the source.` })
       else if (errorInfo(failed.errorCode).retriable) retryUnlessSuccess(failed)
       else
-        problems.push(`Cannot change ${change} on the target: ${new ResponseError(failed).message}`)
+        report(
+          name,
+          `Cannot change ${name} to ${change} on the target: ${new ResponseError(failed).message}`,
+        )
     }
     const names = namesOf(await findFollowed(context, topics))
     const sourceConfigs = await readConfigs(source, names)
@@ -100,22 +105,24 @@ export async function syncTopics(
         const results = await createPartitions(target, [{ name, count, assignments: null }])
         // This error means that another command has added the partitions.
         if (results[0]?.errorCode !== errorCodes.INVALID_PARTITIONS)
-          record(`${name} to ${count} partitions`, results)
+          record(name, `${count} partitions`, results)
       } else if (count < partitionCount)
-        problems.push(
+        report(
+          name,
           `${name} has ${partitionCount} partitions on the target, but ${count} on the source. If this persists, delete it on the target and copy it again.`,
         )
       if (from === undefined || to === undefined) {
-        problems.push(
+        report(
+          name,
           `The ${from === undefined ? 'source' : 'target'} user needs DESCRIBE_CONFIGS on ${name}.`,
         )
         continue
       }
       const diff = diffConfigs(name, from, to)
-      problems.push(...diff.problems)
+      for (const reason of diff.problems) report(name, reason)
       if (diff.changes.length === 0) continue
       const text = diff.changes.map(([key, value]) => `${key}=${value ?? '(default)'}`).join(', ')
-      record(`${name} to ${text}`, await alterConfigs(target, [topicResource(name)], diff.changes))
+      record(name, text, await alterConfigs(target, [topicResource(name)], diff.changes))
     }
     return problems
   })

@@ -3,7 +3,6 @@ import { type PartitionWithLeader, partitionsWithLeaders } from '@trimaran/admin
 import { formatKafkaError } from '@trimaran/client'
 import { formatList } from '@trimaran/common/format'
 import {
-  planError,
   type PlanIssue,
   planNote,
   planWarning,
@@ -13,14 +12,13 @@ import { apis } from '@trimaran/protocol'
 import type { MirrorContext } from '../context.ts'
 import { fenceConfigs } from '../cutover/details.ts'
 import { findRejectedChanges } from '../cutover/fence.ts'
+import { divideTopics, type TopicListing } from '../inventory/topics.ts'
 import { describeByText, listNames } from '../rejection.ts'
 import { failureMessage, isDenied, listTopics } from '../requests.ts'
-import { describeMirrors, findDeleted, type Mirror } from '../target-state.ts'
-import { isSameTopic } from './decision.ts'
+import { describeMirrors } from '../target-state.ts'
 import { checkGroups } from './groups.ts'
 import { isFenced, readConfigs, translateConfigs } from './mirrored-configs.ts'
 import { checkProducers, checkTransactions } from './producers.ts'
-import { selectTopics } from './selection.ts'
 
 export interface ReadinessOptions {
   /** The names of the topics that are to be promoted. */
@@ -32,13 +30,10 @@ export interface ReadinessOptions {
   readonly isPromoting?: boolean | undefined
 }
 
-export interface ReadinessScope extends ReadinessOptions {
-  readonly available: Awaited<ReturnType<typeof listTopics>>['topics']
+export interface ReadinessScope extends ReadinessOptions, TopicListing {
   /** Those of `topics` that the source has. */
   readonly selected: ReadonlySet<string>
   readonly partitions: readonly PartitionWithLeader[]
-  readonly sourceClusterId: string
-  readonly mirrors: readonly Mirror[]
   readonly promoted: ReadonlySet<string>
 }
 
@@ -61,36 +56,20 @@ async function readScope(
   }
 }
 
-/** Returns the unselected topics that have no mirror, and those whose mirror is finished. */
-async function divideUnselected({ target }: MirrorContext, scope: ReadinessScope) {
-  const { available, selected, sourceClusterId, patterns = [], exclude } = scope
-  const mirrors = new Map(scope.mirrors.map(each => [each.name, each]))
-  const { names } = selectTopics([...available.values()], [], { topics: patterns, exclude })
-  const others = names.filter(name => !selected.has(name))
-  const stateless = others.filter(name => !mirrors.has(name))
-  // A stateless topic that `findDeleted` omits was a mirror once.
-  const absent = new Set(stateless.length === 0 ? [] : await findDeleted(target, stateless))
-  const left = others.filter(name => {
-    const mirror = mirrors.get(name)
-    if (mirror === undefined) return absent.has(name)
-    if (mirror.state === 'returned' || mirror.sourceClusterId !== sourceClusterId) return true
-    return !isSameTopic(mirror, available.get(name)!)
-  })
-  return { left, finished: stateless.filter(name => !absent.has(name)) }
-}
-
-/** Returns the source's topics that match the patterns, and have no mirror. */
-export async function findUnmirrored(context: MirrorContext, patterns: readonly string[]) {
-  return (await divideUnselected(context, await readScope(context, { topics: [], patterns }))).left
-}
-
-/** A topic that was created or returned after the copy began is easy to overlook. */
+/** The inventory covers the mirror's selection. This check names the topics outside of it. */
 async function* checkUnmirrored(context: MirrorContext, scope: ReadinessScope) {
-  const { source } = context
-  const { left, finished } = await divideUnselected(context, scope)
+  const { source, target } = context
+  const { selected, patterns = [], exclude } = scope
+  const others = new Map([...scope.available].filter(([name]) => !selected.has(name)))
+  const listing = { ...scope, available: others }
+  const { unmirrored, replaced, finished } = await divideTopics(target, listing, {
+    topics: patterns,
+    exclude,
+  })
+  const left = [...unmirrored, ...replaced].toSorted()
   if (left.length > 0)
-    yield (scope.isPromoting ? planError : planWarning)(
-      `These topics are not being mirrored, and would stay on the source: ${listNames(left)}. To copy them, run "trimaran mirror run" with a --topic for each of them and for the topics that it already copies. To promote without them, name them with --leave-behind.`,
+    yield planWarning(
+      `These topics are not being mirrored, and would stay on the source: ${listNames(left)}. To copy them, run "trimaran mirror run" with a --topic for each of them and for the topics that it already copies.`,
     )
   // The target does not report the source of a finished mirror, so only the fence identifies it.
   const configs = await source.retry(() => readConfigs(source, finished))
@@ -178,13 +157,12 @@ const checks: readonly (readonly [subject: string, check: Check])[] = [
   ['for producers', checkProducers],
 ]
 
-const cannotCheck = (subject: string, error: unknown, isRequired?: boolean): PlanIssue =>
-  (isRequired ? planError : planWarning)(`Cannot check ${subject}: ${failureMessage(error)}`)
+const cannotCheck = (subject: string, error: unknown): PlanIssue =>
+  planWarning(`Cannot check ${subject}: ${failureMessage(error)}`)
 
 /**
  * Returns nothing without topics. A check that fails, or lacks a permission or an API, returns a
- * warning, and an `error` means that `promote` would be rejected now. An issue blocks only a
- * promotion, and only if it would leave a topic behind or that cannot be checked.
+ * warning, and an `error` means that `promote` would be rejected now. No issue blocks a command.
  */
 export async function checkReadiness(
   context: MirrorContext,
@@ -195,9 +173,7 @@ export async function checkReadiness(
   try {
     scope = await readScope(context, options)
   } catch (error) {
-    return [
-      cannotCheck('whether the topics are ready for the promotion', error, options.isPromoting),
-    ]
+    return [cannotCheck('whether the topics are ready for the promotion', error)]
   }
   const issues: PlanIssue[] = []
   for (const [subject, check] of checks) {
@@ -205,7 +181,7 @@ export async function checkReadiness(
     try {
       for await (const issue of await check(context, scope)) issues.push(issue)
     } catch (error) {
-      issues.push(cannotCheck(subject, error, options.isPromoting && check === checkUnmirrored))
+      issues.push(cannotCheck(subject, error))
     }
   }
   return issues

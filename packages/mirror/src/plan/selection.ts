@@ -10,8 +10,8 @@ import type { Mirror } from '../target-state.ts'
 
 export interface TopicPatterns {
   /**
-   * Names, or prefixes that end in `*`. If there are none, an existing mirror keeps its topics, and
-   * a new one gets all topics.
+   * Names, or prefixes that end in `*`. If there are none, an existing mirror keeps its selection,
+   * and a new one gets all topics.
    */
   readonly topics: readonly string[]
   readonly exclude?: readonly string[] | undefined
@@ -34,13 +34,14 @@ export const isCopying = ({ state }: Mirror): boolean =>
 
 /**
  * `mirrors` are the target's mirrors of this source. `awaited` are topics that the source does not
- * list at the moment, so a pattern that matches one of them is not an error.
+ * list at the moment, so a pattern that matches one of them is not an error. `added` are the new
+ * topics in the selection of an existing mirror.
  */
 export function selectTopics(
   available: readonly { readonly name: string; readonly isInternal: boolean }[],
   mirrors: readonly Mirror[],
   { topics, exclude = [] }: TopicPatterns,
-  awaited: readonly string[] = [],
+  { awaited = [], added = [] }: Partial<Record<'awaited' | 'added', readonly string[]>> = {},
 ): { names: string[]; issues: PlanIssue[] } {
   const states = new Map(mirrors.map(each => [each.name, each.state]))
   const finished = new Set(mirrors.filter(each => !isCopying(each)).map(({ name }) => name))
@@ -50,9 +51,10 @@ export function selectTopics(
     brokerTopic.test(name) || (marked.has(name) && name.startsWith('__'))
   const isVendors = (name: string): boolean => vendorTopic.test(name) || marked.has(name)
   const all = namesOf(available).toSorted()
+  const kept = new Set([...states.keys(), ...added])
   const isRequested = (name: string): boolean => {
     if (isInternal(name) || matchesAny(exclude, name)) return false
-    if (topics.length === 0) return mirrors.length > 0 ? states.has(name) : !isVendors(name)
+    if (topics.length === 0) return mirrors.length > 0 ? kept.has(name) : !isVendors(name)
     return matchesAny(isVendors(name) ? topics.filter(each => each !== '*') : topics, name)
   }
   const { names = [], moved = [] } = Object.groupBy(all.filter(isRequested), name =>
@@ -69,14 +71,14 @@ export function selectTopics(
       return `"${pattern}" is not a topic name. A mirror cannot rename topics, because stored offsets refer to them by name. Keep the name, or use MirrorMaker.`
     return `No topic on the source matches "${pattern}". Specify one name, or a prefix that ends in *, and check that the source user has DESCRIBE on it.`
   })
-  if (names.length === 0 && errors.length === 0)
+  if (names.length + awaited.length + errors.length === 0)
     errors.push(
       moved.length > 0
         ? 'The topics are already promoted or returned, or are returning. To add others, pass --topic.'
         : 'No topics are selected. Check --topic, --exclude, and that the source user has DESCRIBE on the topics.',
     )
   const issues = errors.map(planError)
-  for (const pattern of exclude.filter(isUnmatched))
+  for (const pattern of exclude.filter(each => !each.includes(':') && isUnmatched(each)))
     issues.push(planWarning(`--exclude ${pattern} matches no topic.`))
   const returned = listNames(moved.filter(name => states.get(name) === 'returned'))
   const advice = 'The topic was returned to the source. To copy it again, delete it on the target.'

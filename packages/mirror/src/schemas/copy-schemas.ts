@@ -21,8 +21,9 @@ export async function copySchemas(copy: SchemaCopy): Promise<SchemaPlan> {
     const plan = await planSchemas(copy)
     rejectIfBlocked(plan.issues)
     try {
-      await applyPlan(copy, plan)
-      return plan
+      const rejected = await applyPlan(copy, plan)
+      const skipped = Array.from(rejected, ([name, reason]) => ({ name, reason }))
+      return { ...plan, skipped: [...plan.skipped, ...skipped] }
     } catch (error) {
       if (attempt === attemptsMax || !concurrentErrorCodes.has(registryErrorCode(error)))
         throw error
@@ -30,15 +31,33 @@ export async function copySchemas(copy: SchemaCopy): Promise<SchemaPlan> {
   }
 }
 
-async function applyPlan(copy: SchemaCopy, plan: SchemaPlan): Promise<void> {
+/** Runs a change of one subject, or of the whole registry. */
+type ChangeSubject = (subject: string | null, change: () => Promise<unknown>) => Promise<void>
+
+/** The registry has rejected the schema or the setting itself, so other subjects can succeed. */
+function isOwnFault(error: unknown): error is Error {
+  const code = registryErrorCode(error)
+  return /^4(?:04|09|22)/.test(String(code)) && !concurrentErrorCodes.has(code)
+}
+
+/** With `skipsConflicts`, returns why the destination has rejected each subject that it skipped. */
+async function applyPlan(copy: SchemaCopy, plan: SchemaPlan): Promise<Map<string, string>> {
+  const rejected = new Map<string, string>()
+  const changeSubject: ChangeSubject = async (subject, change) => {
+    if (subject !== null && rejected.has(subject)) return
+    await change().catch((error: unknown) => {
+      if (subject === null || copy.skipsConflicts !== true || !isOwnFault(error)) throw error
+      rejected.set(subject, `The target's registry rejects it: ${error.message}.`)
+    })
+  }
   const { to, isAddOnly, beforeWrite, afterWrites } = copy
   const importing = new Set(isAddOnly === true ? [] : inImportMode(plan.modes))
   if (importing.size > 0) await beforeWrite?.()
   try {
-    await importVersions(copy, plan, importing)
+    await importVersions(copy, plan, importing, changeSubject)
     for (const { subject, version } of plan.softDeletes) {
       await beforeWrite?.()
-      await to.delete(subject, { version }).catch(nullIfDeleted)
+      await changeSubject(subject, () => to.delete(subject, { version }).catch(nullIfDeleted))
     }
     for (const [subject, config] of plan.configs) {
       // An update is merged with the stored settings, so it cannot remove one.
@@ -46,11 +65,13 @@ async function applyPlan(copy: SchemaCopy, plan: SchemaPlan): Promise<void> {
       await beforeWrite?.()
       if (Object.keys(current ?? {}).some(key => !(key in config)))
         await to.deleteSetting('compatibility', subject)
-      if (Object.keys(config).length > 0) await to.setConfig(subject, config)
+      if (Object.keys(config).length > 0)
+        await changeSubject(subject, () => to.setConfig(subject, config))
     }
   } finally {
     if (importing.size === 0) await afterWrites?.()
   }
+  return rejected
 }
 
 /** `importing` has the subjects whose IMPORT mode this pass has yet to end. */
@@ -58,6 +79,7 @@ async function importVersions(
   { to, onProgress, beforeWrite }: SchemaCopy,
   { imports, modes }: SchemaPlan,
   importing: Set<string>,
+  changeSubject: ChangeSubject,
 ): Promise<void> {
   try {
     for (const [index, version] of imports.entries()) {
@@ -70,7 +92,7 @@ async function importVersions(
         await to.setSetting('mode', subject, 'IMPORT', { force: true })
       }
       await beforeWrite?.()
-      await to.importVersion(version)
+      await changeSubject(subject, () => to.importVersion(version))
     }
   } finally {
     for (const subject of importing) {

@@ -42,6 +42,9 @@ const copiedSettings = new Set([
   'validateNewSchemas',
 ])
 
+const conflictReason =
+  'The subject, or one that it references, was recreated on the source, so its IDs differ. If no record needs its old schemas, delete it permanently on the target.'
+
 export async function planSchemas(copy: SchemaCopy): Promise<SchemaPlan> {
   const { from, to, isAddOnly = false, onProgress } = copy
   const existing = await readInventory(to, onProgress)
@@ -60,10 +63,14 @@ export async function planSchemas(copy: SchemaCopy): Promise<SchemaPlan> {
   const conflicts = await findConflicts(copy, inventory, existing)
   const copied = withoutSubjects(inventory, conflicts.subjects)
   const skips = copy.skipsConflicts === true && conflicts.isSkippable
-  const skipped = skips ? conflicts.messages : []
+  const skipped = skips
+    ? Array.from(conflicts.subjects, name => ({ name, reason: conflictReason }))
+    : []
   const issues = skips ? [] : conflicts.messages.map(planError)
   const { imports, softDeletes } = planVersions(copied, existing, isAddOnly, issues)
-  const configs = isAddOnly ? [] : planConfigs(copied, existing, issues)
+  // A registry that was rebuilt has the default settings, which must not replace the copied ones.
+  const isEmptied = inventory.versions.size === 0 && existing.versions.size > 0
+  const configs = isAddOnly || isEmptied ? [] : planConfigs(copied, existing, issues)
   const changed = [
     ...[...imports, ...softDeletes].map(each => each.subject),
     ...configs.map(([scope]) => scope),
@@ -87,7 +94,12 @@ export async function planSchemas(copy: SchemaCopy): Promise<SchemaPlan> {
   const versions = formatCount(inventory.versions.size, 'version')
   const settings = formatCount(configs.length, 'compatibility setting')
   const summary = `Schemas: ${formatNumber(imports.length)} of ${versions} and ${settings} to copy.`
-  return { imports, softDeletes, configs, modes, skipped, issues: [...issues, planNote(summary)] }
+  const result = {
+    subjectCount: scopes.length - 1,
+    skipped,
+    issues: [...issues, planNote(summary)],
+  }
+  return { imports, softDeletes, configs, modes, ...result }
 }
 
 export const inImportMode = (modes: SchemaPlan['modes']): string[] =>

@@ -5,7 +5,7 @@ import type { MirrorContext } from '../context.ts'
 import { readCheckpoints } from '../copy/checkpoints.ts'
 import { isTruncated } from '../copy/positions.ts'
 import { onSource, type Route } from '../copy/routes.ts'
-import { withDetails } from '../cutover/details.ts'
+import { type CutoverTopic, withDetails } from '../cutover/details.ts'
 import { promotionEnd } from '../cutover/later-writes.ts'
 import {
   byPartition,
@@ -37,23 +37,17 @@ export interface SourceComparison {
 
 const causes = {
   uncopied: (offset: number) =>
-    `the source has records from offset ${offset} on that the target lacks. Produce the committed ones that you need to the target. If the topic is compacted, skip the keys that the target has received since, or their old values replace the new ones`,
+    `the source has records from offset ${offset} on that the target lacks. Copy them with trimaran mirror salvage. Do not produce them yourself: in a compacted topic, their old values would replace newer ones`,
   truncated: (offset: number) =>
     `the source has lost records below offset ${offset} that the mirror had read`,
   recreated: () => 'the topic was deleted and created again on the source',
 }
 
-function diverged({ name, mirror }: Route, kind: keyof typeof causes, offset: number): Divergence {
-  const schemaAdvice =
-    kind === 'uncopied' && withDetails(mirror).copiesSchemas
-      ? " Decode the records with the source's registry and encode them again, because the target may have given their schema IDs to other schemas."
-      : ''
-  return {
-    kind,
-    offset,
-    message: `${name} has diverged since its promotion with --source-lost: ${causes[kind](offset)}.${schemaAdvice} The same offsets can hold other records on the source, so keep all applications away from it.`,
-  }
-}
+const diverged = ({ name }: Route, kind: keyof typeof causes, offset: number): Divergence => ({
+  kind,
+  offset,
+  message: `${name} has diverged since its promotion with --source-lost: ${causes[kind](offset)}. The same offsets can hold other records on the source, so keep all applications away from it.`,
+})
 
 /** A crash leaves transactions open until their timeouts, and they hide the records after them. */
 const blocked = ({ name }: Route, offset: number): Divergence => ({
@@ -62,33 +56,44 @@ const blocked = ({ name }: Route, offset: number): Divergence => ({
   message: `${name} has an open transaction at offset ${offset} on the source, so its later records cannot be compared, and the target may lack them. Check again once that transaction has ended or timed out.`,
 })
 
+type Logs = Readonly<Record<'source' | 'target', ClusterLogs>>
+
 /**
- * Returns the first offset from `from` on at which the source has a committed record that the
- * target lacks. The records are compared, because a running copier can append more until the moment
- * of the promotion.
+ * Compares the records from the promotion's end on, because a running copier can append more until
+ * the moment of the promotion. `uncopied` is the offset of the source's first committed record that
+ * the target lacks, or null. The target's records from `copiedEnd` on are its own.
  */
-async function findUncopied(
-  logs: Readonly<Record<'source' | 'target', ClusterLogs>>,
-  source: LogBounds,
-  from: number,
-  isOnTarget: boolean,
-): Promise<number | null> {
-  // Deleted offsets cannot be inspected, and may have held records.
-  if (from < source.start) return from
-  if (from >= source.stable) return null
-  if (!isOnTarget)
-    return (await logs.source.records(source, from, source.stable).next()).value?.offset ?? null
+export async function compareTails(logs: Logs, source: LogBounds, from: number) {
+  let copiedEnd = from
+  if (Math.max(from, source.start) >= source.stable) return { copiedEnd, uncopied: null }
   const [target] = await logs.target.requestLeaders([source], requestBounds)
   const copies = logs.target.records(source, Math.max(from, target!.start), target!.stable)
   let copy = await copies.next()
-  for await (const record of logs.source.records(source, from, source.stable)) {
+  for await (const record of logs.source.records(
+    source,
+    Math.max(from, source.start),
+    source.stable,
+  )) {
     // The source may have compacted records that the target still has.
     while (!copy.done && copy.value.offset < record.offset) copy = await copies.next()
-    if (copy.done || copy.value.offset > record.offset) return record.offset
+    if (copy.done || copy.value.offset > record.offset)
+      return { copiedEnd, uncopied: record.offset }
     const [original, copied] = [record, copy.value].map(each => encodeBatch({ records: [each] }))
-    if (Buffer.compare(original!, copied!) !== 0) return record.offset
+    if (Buffer.compare(original!, copied!) !== 0) return { copiedEnd, uncopied: record.offset }
+    copiedEnd = record.offset + 1
   }
-  return null
+  return { copiedEnd, uncopied: null }
+}
+
+/** Returns the first offset of the source from which the target may lack records. */
+async function findUncopied(logs: Logs, source: LogBounds, topic: CutoverTopic) {
+  const end = promotionEnd(topic, source.partition)
+  const from = Math.max(end, topic.salvagedEnds?.[source.partition] ?? 0)
+  // Deleted offsets cannot be inspected, and may have held records.
+  if (from < source.start) return from
+  if (from === end && source.partition < topic.partitionCount)
+    return (await compareTails(logs, source, from)).uncopied
+  return (await logs.source.records(source, from, source.stable).next()).value?.offset ?? null
 }
 
 /**
@@ -130,7 +135,7 @@ export async function compareReturnedSource(
     const checkpoint = checkpoints[index]!
     if (source.end < end || isTruncated(checkpoint, source, epochEnd))
       return diverged(route, 'truncated', Math.max(end, checkpoint.readEndOffset ?? 0))
-    const offset = await findUncopied(logs, source, end, route.partition < topic.partitionCount)
+    const offset = await findUncopied(logs, source, topic)
     if (offset !== null) return diverged(route, 'uncopied', offset)
     return source.stable < source.end ? blocked(route, source.stable) : null
   }

@@ -1,5 +1,7 @@
 /** `trimaran mirror promote --source-lost`: makes mirrors writable, and uses only the target. */
 import { toPartitionName } from '@trimaran/client/partition-name'
+import { CliError } from '@trimaran/common/tool'
+import { isOutdated, lastCheckedAtMs, sectionsOf } from '@trimaran/metadata/mirror-inventory'
 import { observationAgeMs, observedLag } from '@trimaran/metadata/mirror-observation'
 import { errorCodes, privateApis } from '@trimaran/protocol'
 import type { MirrorContext } from '../context.ts'
@@ -7,9 +9,11 @@ import { commitPromotion } from '../cutover/commit-promotion.ts'
 import { type Cutover, selectMirrors, takenOver } from '../cutover/cutover.ts'
 import type { CutoverTopic } from '../cutover/details.ts'
 import { endsByTopic } from '../cutover/later-writes.ts'
+import { checkLeftBehind, type Item, listRecordedItems } from '../inventory/items.ts'
+import { readInventories } from '../inventory/store.ts'
 import { warnAboutOldNodes } from '../leader-epochs.ts'
 import { matchesAny } from '../plan/selection.ts'
-import { listNames, namesOf, rejectIfAny, Rejection } from '../rejection.ts'
+import { listNames, namesOf, Rejection } from '../rejection.ts'
 import { byPartition } from '../requests.ts'
 import {
   awaitMirrors,
@@ -45,6 +49,10 @@ export interface Failover {
   readonly groups: readonly string[]
   readonly partitions: readonly PartitionLoss[]
   readonly clampedOffsets: readonly (Omit<ClampedOffset, 'metadata'> & { groupId: string })[]
+  /** What the copier has recorded as missing or different on the target. */
+  readonly leftBehind: readonly Item[]
+  /** What the source has gained or changed within this time is not part of `leftBehind`. */
+  readonly inventoryAgeMs: number | null
 }
 
 export interface FailoverOptions {
@@ -52,6 +60,8 @@ export interface FailoverOptions {
   readonly topics?: readonly string[] | undefined
   /** Requests consent to the described loss. */
   readonly confirm: (failover: Failover) => Promise<boolean>
+  /** Names or prefixes of the inventory's items that may be missing. */
+  readonly leaveBehind?: readonly string[] | undefined
   readonly allowSplitGroups?: boolean | undefined
   /** Accepts partitions whose copy had stopped before the source was lost. */
   readonly allowStopped?: boolean | undefined
@@ -100,34 +110,58 @@ function* findSplitGroups(groups: readonly StoredGroup[], staying: ReadonlySet<s
   }
 }
 
-async function requireConsent(
+/** An outdated section is an item of its own, so its age would only hide that of the others. */
+async function readInventory(context: MirrorContext, all: readonly CutoverTopic[]) {
+  const inventories = await readInventories(context.target, all)
+  const times = inventories.flatMap(inventory =>
+    sectionsOf(inventory.sections).flatMap(([, each]) =>
+      isOutdated(each, lastCheckedAtMs(inventory)) ? [] : each.checkedAtMs!,
+    ),
+  )
+  const isKnown = inventories.some(({ sections }) => sections.topic?.checkedAtMs)
+  const atMs = isKnown && times.length > 0 ? Math.min(...times) : null
+  const inventoryAgeMs = observationAgeMs(atMs, context.clock.wallMs()) ?? null
+  return { items: listRecordedItems(inventories), inventoryAgeMs }
+}
+
+/** Returns what the failover would do, and why it would be rejected. It only reads. */
+async function planFailover(
   cutover: Cutover,
   all: readonly CutoverTopic[],
-  options: FailoverOptions,
-): Promise<void> {
-  const { target, clock } = cutover.context
+  options: Omit<FailoverOptions, 'confirm'>,
+): Promise<{ failover: Failover; rejections: Rejection[] }> {
+  const { context } = cutover
   const topics = namesOf(cutover.topics)
-  const known = await readLastKnown(target, cutover.topics)
+  const known = await readLastKnown(context.target, cutover.topics)
   const { groups, report } = await planGroups(cutover, known)
-  const stopped = known.filter(each => each.stop !== null)
-  if (!options.allowStopped)
-    rejectIfAny(
-      stopped.map(each => `${toPartitionName(each)} had stopped copying (${each.stop}).`),
-      'Such a partition and its group offsets can be far behind, and it can hold records that the source had lost or deleted. Add --allow-stopped to promote it as it is, or select the other topics with --topic.',
+  const rejections: Rejection[] = []
+  // The copy of a topic that the source has deleted lacks nothing that the source still had.
+  const stopped = known.filter(each => each.stop !== null && each.stop !== 'deleted')
+  if (stopped.length > 0 && !options.allowStopped)
+    rejections.push(
+      new Rejection(
+        stopped.map(each => `${toPartitionName(each)} had stopped copying (${each.stop}).`),
+        'Such a partition and its group offsets can be far behind, and it can hold records that the source had lost or deleted. Add --allow-stopped to promote it as it is, or select the other topics with --topic.',
+      ),
     )
   const staying = new Set(namesOf(all.filter(each => each.state === 'mirroring')))
-  for (const name of topics) staying.delete(name)
-  if (!options.allowSplitGroups) rejectIfAny(findSplitGroups(groups, staying))
+  const split = [...findSplitGroups(groups, staying.difference(new Set(topics)))]
+  if (split.length > 0 && !options.allowSplitGroups) rejections.push(new Rejection(split))
+  const { items, inventoryAgeMs } = await readInventory(context, all)
+  const { leftBehind, rejection } = checkLeftBehind(context, items, {
+    ...options,
+    promoted: topics,
+  })
+  if (rejection !== null) rejections.push(rejection)
   const withSchemas = new Set(namesOf(cutover.topics.filter(each => each.copiesSchemas)))
   if (known.some(each => withSchemas.has(each.topic) && each.schemasAtMs === null))
     cutover.warn(
       'This migration includes schemas, but the time of their last copy is unknown, so any number of them may be missing.',
     )
   if ((await findSchemaLock(cutover)) !== null) await options.targetRegistry?.check()
-  await warnAboutOldNodes(cutover.context)
-  const partitions = known.map(each => toLoss(each, clock.wallMs()))
-  if (!(await options.confirm({ topics, partitions, ...report })))
-    throw new Rejection('Nothing was changed. To consent without a prompt, add --yes.')
+  await warnAboutOldNodes(context)
+  const partitions = known.map(each => toLoss(each, context.clock.wallMs()))
+  return { failover: { topics, partitions, ...report, leftBehind, inventoryAgeMs }, rejections }
 }
 
 /**
@@ -198,7 +232,7 @@ async function endSchemaCopy(cutover: Cutover, { targetRegistry }: FailoverOptio
 async function takeOver(
   cutover: Cutover,
   options: FailoverOptions,
-): Promise<Omit<Failover, 'topics'>> {
+): Promise<Pick<Failover, 'partitions' | 'groups' | 'clampedOffsets'>> {
   const { target, clock } = cutover.context
   cutover.progress('Fencing the copiers')
   // The new revision rejects the offsets that a copier or another promotion still sends.
@@ -224,13 +258,34 @@ async function takeOver(
 }
 
 /** Repeats the report, in case the output of the command that promoted the topics was lost. */
-async function describePromoted({ context, topics }: Cutover): Promise<Omit<Failover, 'topics'>> {
+async function describePromoted({ context, topics }: Cutover): Promise<Failover> {
   context.onEvent({ kind: 'info', message: 'The topics were already promoted.' })
   const lost = topics.filter(each => each.sourceLostAtMs !== undefined)
   const times = new Map(lost.map(each => [each.name, each.sourceLostAtMs!]))
   const known = await readLastKnown(context.target, lost)
   const partitions = known.map(each => toLoss(each, times.get(each.topic)!))
-  return { partitions, groups: [], clampedOffsets: [] }
+  const unknown = { groups: [], clampedOffsets: [], leftBehind: [], inventoryAgeMs: null }
+  return { topics: namesOf(topics), partitions, ...unknown }
+}
+
+async function selectFailover(context: MirrorContext, { topics }: Pick<FailoverOptions, 'topics'>) {
+  const states = ['preparing', 'mirroring', 'promoted'] as const
+  const { all, selected } = await selectMirrors(context, { topics, sourceFenced: true }, states)
+  // Topics that a quorum recovery has marked would otherwise be left out silently.
+  requireConfirmed(all.filter(each => matchesAny(topics?.length ? topics : ['*'], each.name)))
+  return { all, selected, cutover: selected.filter(each => each.state !== 'promoted') }
+}
+
+/** Returns what `failOver` would do to the topics that are not yet promoted, and changes nothing. */
+export async function rehearseFailover(
+  context: MirrorContext,
+  options: Omit<FailoverOptions, 'confirm'>,
+): Promise<Failover & { readonly rejections: readonly string[] }> {
+  const { all, selected, cutover } = await selectFailover(context, options)
+  if (cutover.topics.length === 0)
+    return { ...(await describePromoted(selected)), topics: [], rejections: [] }
+  const { failover, rejections } = await planFailover(cutover, all, options)
+  return { ...failover, rejections: rejections.map(each => each.message) }
 }
 
 /** `context.source` is never used. */
@@ -238,22 +293,16 @@ export async function failOver(
   context: MirrorContext,
   options: FailoverOptions,
 ): Promise<Failover> {
-  const selection = { topics: options.topics, sourceFenced: true }
-  const { all, selected } = await selectMirrors(context, selection, [
-    'preparing',
-    'mirroring',
-    'promoted',
-  ])
-  // Topics that a quorum recovery has marked would otherwise be left out silently.
-  const patterns = options.topics?.length ? options.topics : ['*']
-  requireConfirmed(all.filter(each => matchesAny(patterns, each.name)))
-  const topics = namesOf(selected.topics)
-  const cutover = selected.filter(each => each.state !== 'promoted')
+  const { all, selected, cutover } = await selectFailover(context, options)
   if (cutover.topics.length === 0) {
     await awaitMirrors(context.target, selected.topics)
-    return { topics, ...(await describePromoted(selected)) }
+    return describePromoted(selected)
   }
-  await requireConsent(cutover, all, options)
+  const { failover, rejections } = await planFailover(cutover, all, options)
+  // The applications are down, so the operator must learn of every obstacle at once.
+  if (rejections.length > 0) throw new CliError(rejections.map(each => each.message).join('\n'))
+  if (!(await options.confirm(failover)))
+    throw new Rejection('Nothing was changed. To consent without a prompt, add --yes.')
   const result = await takeOver(cutover, options).catch((error: unknown) => {
     if (error instanceof MirrorConflictError) throw takenOver()
     if (cutover.topics.some(each => each.step !== undefined))
@@ -261,5 +310,5 @@ export async function failOver(
     throw error
   })
   await awaitMirrors(context.target, cutover.topics)
-  return { topics, ...result }
+  return { ...failover, ...result }
 }

@@ -6,6 +6,7 @@ import { groupByTopic } from '@trimaran/admin/partitions'
 import { splitIntoChunks } from '@trimaran/admin/request-round'
 import { ClientError, type ClusterClient } from '@trimaran/client'
 import { toPartitionName } from '@trimaran/client/partition-name'
+import type { Difference } from '@trimaran/metadata/mirror-inventory'
 import type { BoundsByName } from '../cluster-logs.ts'
 import type { MirrorContext } from '../context.ts'
 import type { Cutover } from '../cutover/cutover.ts'
@@ -50,6 +51,8 @@ export interface GroupComparison {
   readonly pairs: readonly (readonly [source: StoredGroup, target: StoredGroup | undefined])[]
   /** If there are any, some groups may be missing from `pairs`. */
   readonly problems: readonly string[]
+  /** The groups that cannot be read, which are missing from `pairs` too. */
+  readonly unreadable: readonly Difference[]
 }
 
 export async function compareGroups(
@@ -62,6 +65,10 @@ export async function compareGroups(
     listStoredGroups({ client: target, side: 'target' }),
   ])
   const problems = [...originals.problems, ...copies.problems]
+  const unreadable = Object.entries({ source: originals, target: copies }).flatMap(
+    ([side, { denied }]) =>
+      denied.map(name => ({ name, reason: `Grant the ${side} user DESCRIBE on the group.` })),
+  )
   // A listing can miss a group whose coordinator is moving, so it does not justify a deletion.
   const unlisted = [...copies.groups.values()]
     .filter(each => each !== null)
@@ -70,7 +77,7 @@ export async function compareGroups(
   const confirm = (group: StoredGroup) =>
     readStoredGroup(onSource, group).then(
       found => originals.groups.set(group.groupId, found),
-      (error: unknown) => problems.push(groupProblem(error)),
+      (error: unknown) => unreadable.push({ name: group.groupId, reason: groupProblem(error) }),
     )
   if (originals.isAvailable)
     for (const chunk of splitIntoChunks(unlisted, concurrentGroupsMax))
@@ -78,26 +85,26 @@ export async function compareGroups(
   const pairs = [...originals.groups.values()]
     .filter(each => each !== null)
     .map(each => [each, copies.groups.get(each.groupId) ?? undefined] as const)
-  return { pairs, problems }
+  return { pairs, problems, unreadable }
 }
 
 /**
- * Commits what has changed in the partitions of `ends`. Returns the problems of single groups, and
+ * Commits what has changed in the partitions of `ends`. Returns the groups that have failed, and
  * the partitions whose offsets are outdated because of them.
  * @throws MirrorConflictError if a promotion has started
  */
 export async function storeChanges(
   { target, signal }: MirrorContext,
   mirrors: MirrorsByName,
-  { pairs }: GroupComparison,
+  { pairs }: Pick<GroupComparison, 'pairs'>,
   ends: ReadonlyMap<string, number>,
-): Promise<{ problems: string[]; outdated: Set<string> }> {
-  const result = { problems: [] as string[], outdated: new Set<string>() }
+): Promise<{ failed: Difference[]; outdated: Set<string> }> {
+  const result = { failed: [] as Difference[], outdated: new Set<string>() }
   const store = async (commits: readonly StoredGroup[]): Promise<void> => {
     try {
       for (const each of commits) await commitGroup(target, mirrors, each)
     } catch (error) {
-      result.problems.push(groupProblem(error))
+      result.failed.push({ name: commits[0]!.groupId, reason: groupProblem(error) })
       for (const each of commits.flatMap(({ offsets }) => offsets))
         result.outdated.add(toPartitionName(each))
     }

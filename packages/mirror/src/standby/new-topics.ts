@@ -1,47 +1,46 @@
 /** Starts mirrors for the topics that are created on the source while `run` is running. */
+import { ClientError } from '@trimaran/client'
 import type { MirrorContext } from '../context.ts'
 import { planMirror, type PlanOptions } from '../plan/plan.ts'
 import { prepareTarget } from '../plan/prepare.ts'
-import { selectTopics } from '../plan/selection.ts'
 import { listNames, Rejection } from '../rejection.ts'
-import { listTopics } from '../requests.ts'
 import { recordSchemaCopy } from '../schemas.ts'
-import { describeMirrors } from '../target-state.ts'
 
 /** A plan fetches from every partition, and a rejection lasts until somebody acts. */
-const rejectionRetryMs = 60_000
+const rejectionRetryMs = 30_000
+
+/** Returns null for a failure that would also affect the other topics. */
+function reasonsOf(error: unknown): readonly string[] | null {
+  if (error instanceof Rejection) return error.reasons
+  return error instanceof ClientError && error.problem.kind !== 'unreachable'
+    ? [error.message]
+    : null
+}
 
 export class NewTopics {
   readonly #context: MirrorContext
   readonly #options: PlanOptions
-  readonly #rejections = new Map<string, { readonly message: string; readonly atMs: number }>()
+  readonly #rejections = new Map<string, { readonly reason: string; readonly atMs: number }>()
 
   constructor(context: MirrorContext, options: PlanOptions) {
     this.#context = context
     this.#options = options
   }
 
-  /** Adds the started topics to `topics`, and returns why others were rejected. */
-  async follow(sourceClusterId: string, topics: string[]): Promise<string[]> {
-    const { source, target, clock } = this.#context
-    const { clusterId, topics: available } = await listTopics(source)
-    // The copier reports this.
-    if (clusterId !== sourceClusterId) return []
-    const { topics: patterns, exclude } = this.#options
-    const selection = { topics: patterns.length === 0 ? ['*'] : patterns, exclude }
-    const known = new Set(topics)
-    const { names } = selectTopics(
-      [...available.values()],
-      await describeMirrors(target),
-      selection,
+  /** Why each topic could not be started. */
+  get rejections(): Map<string, string> {
+    return new Map(Array.from(this.#rejections, ([name, { reason }]) => [name, reason]))
+  }
+
+  /** Starts the mirrors of `added`, and appends the names of those that it started to `topics`. */
+  async follow(added: readonly string[], topics: string[]): Promise<void> {
+    const nowMs = this.#context.clock.monotonicMs()
+    for (const name of new Set(this.#rejections.keys()).difference(new Set(added)))
+      this.#rejections.delete(name)
+    const due = added.filter(
+      name => nowMs - (this.#rejections.get(name)?.atMs ?? -Infinity) >= rejectionRetryMs,
     )
-    const added = new Set(names.filter(name => !known.has(name)))
-    for (const [name, { atMs }] of this.#rejections)
-      if (!added.has(name) || clock.monotonicMs() - atMs >= rejectionRetryMs)
-        this.#rejections.delete(name)
-    const due = [...added].filter(name => !this.#rejections.has(name))
     if (due.length > 0) await this.#start(due, topics)
-    return Array.from(this.#rejections.values(), each => each.message)
   }
 
   /** Halves a rejected selection, so that one topic does not hold back the others. */
@@ -56,10 +55,11 @@ export class NewTopics {
       await prepareTarget(context, { ...plan, issues: plan.issues.filter(each => each.blocksCopy) })
       if (schemas !== undefined) await recordSchemaCopy(context, plan.sourceClusterId)
     } catch (error) {
-      if (!(error instanceof Rejection)) throw error
+      const reasons = reasonsOf(error)
+      if (reasons === null) throw error
       if (names.length === 1) {
-        const message = error.reasons.join(' ')
-        this.#rejections.set(names[0]!, { message, atMs: context.clock.monotonicMs() })
+        const reason = reasons.map(each => each.replace(`${names[0]}: `, '')).join(' ')
+        this.#rejections.set(names[0]!, { reason, atMs: context.clock.monotonicMs() })
         return
       }
       await this.#start(names.slice(0, names.length >> 1), topics)

@@ -5,6 +5,7 @@ import { readPositions, type VerifiedPosition } from '../copy/positions.ts'
 import { leaderPair, readRoutes, type Route } from '../copy/routes.ts'
 import type { Stop } from '../copy/stops.ts'
 import type { CutoverTopic } from '../cutover/details.ts'
+import type { Check } from '../inventory/items.ts'
 import { failureMessage } from '../requests.ts'
 import { MirrorConflictError } from '../target-state.ts'
 import { compareGroups, mirrorsByName, storeChanges } from './group-sync.ts'
@@ -48,25 +49,26 @@ function conflictOrMessage(error: unknown): string {
 }
 
 /**
- * Returns the problems. `mirrors` must have been read just before, because their revisions fence
- * all writes of this pass against a promotion.
+ * Returns the comparison of the groups. `mirrors` must have been read just before, because their
+ * revisions fence all writes of this pass against a promotion.
  * @throws MirrorConflictError
  */
 export async function observeSource(
   context: MirrorContext,
   mirrors: readonly CutoverTopic[],
   facts: CopierFacts,
-): Promise<string[]> {
+): Promise<Check> {
   const { target, clock, signal } = context
   // A promotion copies the final offsets itself.
   const followed = mirrorsByName(mirrors.filter(each => each.step === undefined))
   const groupOffsetsAtMs = clock.wallMs()
   const groups =
     followed.size === 0
-      ? { pairs: [], problems: [] }
+      ? { pairs: [], problems: [], unreadable: [] }
       : await compareGroups(context, followed).catch((error: unknown) => ({
           pairs: [],
           problems: [failureMessage(error)],
+          unreadable: [],
         }))
   // The logs are verified after the offsets were read. In a log that was truncated or recreated
   // before that, the same offsets would refer to other records than those on the target.
@@ -83,7 +85,7 @@ export async function observeSource(
       ends.set(route.name, position.target.highWatermark)
   const stored = await storeChanges(context, followed, groups, ends).catch(conflictOrMessage)
   const isCurrent = ({ name }: Route): boolean =>
-    groups.problems.length === 0 &&
+    groups.problems.length + groups.unreadable.length === 0 &&
     typeof stored !== 'string' &&
     ends.has(name) &&
     !stored.outdated.has(name)
@@ -107,5 +109,9 @@ export async function observeSource(
   })
   signal.throwIfAborted()
   await writeObservations(target, updates)
-  return groups.problems.concat(typeof stored === 'string' ? stored : stored.problems)
+  if (typeof stored === 'string') return stored
+  if (groups.problems.length > 0) return groups.problems.join(' ')
+  const copied = groups.pairs.filter(([{ offsets }]) => offsets.some(at => followed.has(at.topic)))
+  const count = copied.length + groups.unreadable.length
+  return { count, differences: [...groups.unreadable, ...stored.failed] }
 }

@@ -1,69 +1,59 @@
 /**
- * The jobs that `run` repeats beside the copy, so that the target can take over without the source.
- * They are independent of each other, and no failure of theirs stops the copy.
+ * What `run` repeats beside the copy, so that the target can take over without the source. Whatever
+ * these jobs cannot copy is recorded in the inventory on the target.
  */
 import { toPartitionName } from '@trimaran/client/partition-name'
+import { type Difference, mergeSections, type Selection } from '@trimaran/metadata/mirror-inventory'
 import type { MirrorContext } from '../context.ts'
 import type { StoppedPartition } from '../copy/stops.ts'
 import { type CutoverTopic, withDetails } from '../cutover/details.ts'
+import { compareAccess } from '../inventory/access.ts'
+import { type Checks, withChecks } from '../inventory/items.ts'
+import { readInventories, writeInventory } from '../inventory/store.ts'
+import { compareTopics, divideTopics, readListing, requireSource } from '../inventory/topics.ts'
+import { isSameTopic } from '../plan/decision.ts'
 import type { PlanOptions } from '../plan/plan.ts'
+import { namesOf, Rejection } from '../rejection.ts'
 import { failureMessage } from '../requests.ts'
 import type { SchemaCopyOptions, SchemaCopyResult } from '../schemas.ts'
 import { describeMirrors, MirrorConflictError } from '../target-state.ts'
+import { Jobs } from './jobs.ts'
 import { NewTopics } from './new-topics.ts'
 import { type CopierFacts, observeSource } from './observer.ts'
 import { lockingHooks } from './schema-lock.ts'
 
 export interface StandbyOptions extends PlanOptions {
-  /** Also mirrors the topics that match `topics` later, or all topics if there are no patterns. */
-  readonly followNewTopics?: boolean | undefined
+  /** Keeps the target's ACLs and quotas equal to the source's, instead of only comparing them. */
+  readonly syncAccess?: boolean | undefined
 }
 
 interface Copy {
   readonly sourceClusterId: string
+  readonly selection: Selection
   /** The copier's topics. New ones are added to this list. */
   readonly topics: string[]
   readonly stopped: () => readonly StoppedPartition[]
-}
-
-interface Job {
-  /** Completes "Cannot …". */
-  readonly action: string
-  /** From the start of one pass to that of the next. */
-  readonly intervalMs: number
-  /** The pause after a slow pass, as a multiple of its duration, which limits the load. */
-  readonly pauseFactor: number
-  /** Returns its problems. */
-  readonly pass: () => Promise<readonly string[]>
-  /** The problems that have been reported. */
-  warnings: ReadonlySet<string>
-}
-
-/** One cause can affect every group. */
-const warningsPerJobMax = 5
-
-function describeFailure(error: unknown): string {
-  try {
-    return failureMessage(error)
-  } catch {
-    return `Internal error: ${error instanceof Error ? error.stack : String(error)}`
-  }
+  /** The mirrors that the copier cannot keep current. */
+  readonly faults: () => readonly Difference[]
 }
 
 /** False during a promotion, and after the last one. */
 const isUndisturbed = (mirroring: readonly CutoverTopic[]): boolean =>
   mirroring.length > 0 && mirroring.every(each => each.step === undefined)
 
+/** A schema pass reads both registries completely, and managed ones limit the request rate. */
+const slow = { intervalMs: 5000, pauseFactor: 4 }
+/** The offsets are as old as one interval and one pass, which must stay below five seconds. */
+const fast = { intervalMs: 2000, pauseFactor: 0.25 }
+
 export class Standby {
   readonly #context: MirrorContext
   readonly #options: StandbyOptions
   readonly #copy: Copy
   readonly #stopping = new AbortController()
-  readonly #cancelWaits = new Set<() => void>()
-  /** In the order of the final passes. */
-  readonly #jobs: Job[] = []
-  #loops: Promise<void>[] = []
-  #isLooping = true
+  readonly #jobs: Jobs
+  readonly #newTopics: NewTopics
+  #selection: Selection
   #schemasAtMs: CopierFacts['schemasAtMs']
   /** A schema pass that has begun to write, and has subjects in IMPORT mode until it ends. */
   #schemaWrites: Promise<unknown> | null = null
@@ -76,100 +66,54 @@ export class Standby {
     this.#context = { ...context, signal, onEvent }
     this.#options = options
     this.#copy = copy
+    this.#selection = copy.selection
+    this.#jobs = new Jobs(this.#context)
+    this.#newTopics = new NewTopics(this.#context, options)
     if (options.schemas === undefined) this.#schemasAtMs = null
   }
 
   /** Unless it resumes the schemas, it completes one pass of them first, and throws its failure. */
   async start({ resumesSchemas }: { readonly resumesSchemas: boolean }): Promise<void> {
+    const { target, clock, signal } = this.#context
     const { schemas } = this.#options
-    if (schemas !== undefined && !resumesSchemas) await this.#copySchemas({})
-    const add = (job: Omit<Job, 'warnings'>, firstDelayMs = 0): void => {
-      this.#jobs.push({ ...job, warnings: new Set() })
-      this.#loops.push(this.#repeat(this.#jobs.at(-1)!, firstDelayMs))
-    }
-    // A schema pass reads both registries completely, and managed ones limit the request rate.
-    const slow = { intervalMs: 5000, pauseFactor: 4 }
+    const jobs = this.#jobs
+    // What an earlier copier has found stays known, even if the source fails before the next pass.
+    const recorded = mergeSections(await readInventories(target, await this.#mirroring()))
+    jobs.sections = withChecks(recorded, schemas === undefined ? { subject: null } : {}, 0)
+    const record = { action: 'record the inventory', kinds: [], pass: () => this.#record() }
+    // A restart without options needs the selection.
+    await jobs.runPass({ ...record, ...fast })
     if (schemas !== undefined) {
-      const onProgress = () => this.#context.signal.throwIfAborted()
+      const startedAtMs = clock.wallMs()
+      const first = resumesSchemas ? null : await this.#copySchemas({})
+      jobs.sections = withChecks(jobs.sections, first ?? {}, startedAtMs)
+      const onProgress = () => signal.throwIfAborted()
       const pass = () => this.#copySchemas({ onProgress, skipsConflicts: true })
-      add({ action: 'copy the schemas', ...slow, pass }, resumesSchemas ? 0 : slow.intervalMs)
+      const job = { action: 'copy the schemas', kinds: ['subject'], ...slow, pass } as const
+      jobs.add(job, resumesSchemas ? 0 : slow.intervalMs)
     }
-    if (this.#options.followNewTopics === true) {
-      const newTopics = new NewTopics(this.#context, this.#options)
-      const { sourceClusterId, topics } = this.#copy
-      const pass = async () =>
-        isUndisturbed(await this.#mirroring()) ? newTopics.follow(sourceClusterId, topics) : []
-      add({ action: 'mirror new topics', ...slow, pass })
-    }
-    // The offsets are as old as one interval and one pass, which must stay below five seconds.
-    const fast = { intervalMs: 2000, pauseFactor: 0.25 }
-    add({ action: 'copy the group offsets', ...fast, pass: () => this.#observe() })
+    jobs.add({ action: 'mirror all topics', kinds: ['topic'], ...slow, pass: () => this.#follow() })
+    jobs.add({
+      action: 'match the users, ACLs and quotas',
+      kinds: ['user', 'acl', 'quota'],
+      ...slow,
+      pass: () => this.#matchAccess(),
+    })
+    const observe = () => this.#observe()
+    jobs.add({ action: 'copy the group offsets', kinds: ['group'], ...fast, pass: observe })
+    jobs.add({ ...record, ...fast }, fast.intervalMs / 2)
   }
 
   /** Runs each job once more, so that the target's figures match the end of the copy. */
-  async finish(): Promise<void> {
-    this.#endLoops()
-    await Promise.all(this.#loops)
-    for (const job of this.#jobs) await this.#runPass(job)
+  finish(): Promise<void> {
+    return this.#jobs.finish()
   }
 
   /** Abandons the requests in flight, which is as safe as a crash. */
   async stop(): Promise<void> {
     this.#stopping.abort()
-    this.#endLoops()
+    this.#jobs.stop()
     await Promise.allSettled([this.#schemaWrites])
-  }
-
-  #endLoops(): void {
-    this.#isLooping = false
-    for (const cancel of this.#cancelWaits) cancel()
-  }
-
-  #wait(delayMs: number): Promise<void> {
-    const { clock } = this.#context
-    return new Promise(resolve => {
-      const end = (): void => {
-        cancelTimer()
-        this.#cancelWaits.delete(end)
-        resolve()
-      }
-      const cancelTimer = clock.wakeAt(clock.monotonicMs() + delayMs, end)
-      this.#cancelWaits.add(end)
-    })
-  }
-
-  async #repeat(job: Job, firstDelayMs: number): Promise<void> {
-    const { clock } = this.#context
-    for (let delayMs = firstDelayMs; this.#isLooping;) {
-      await this.#wait(delayMs)
-      if (!this.#isLooping) return
-      const startedAtMs = clock.monotonicMs()
-      const hasFinished = await this.#runPass(job)
-      const durationMs = clock.monotonicMs() - startedAtMs
-      // A pass that failed has spent its time waiting.
-      delayMs = hasFinished
-        ? Math.max(job.intervalMs - durationMs, durationMs * job.pauseFactor)
-        : job.intervalMs
-    }
-  }
-
-  /** Reports each problem when it appears. Returns false if the pass threw. */
-  async #runPass(job: Job): Promise<boolean> {
-    const { onEvent } = this.#context
-    let hasFinished = true
-    const problems = await job.pass().catch((error: unknown) => {
-      hasFinished = false
-      // The next pass reads the states again.
-      return error instanceof MirrorConflictError ? [...job.warnings] : [describeFailure(error)]
-    })
-    const warnings = new Set(problems.slice(0, warningsPerJobMax))
-    for (const each of warnings)
-      if (!job.warnings.has(each))
-        onEvent({ kind: 'warning', message: `Cannot ${job.action}. ${each}` })
-    if (warnings.size === 0 && job.warnings.size > 0)
-      onEvent({ kind: 'info', message: `The mirror can ${job.action} again.` })
-    job.warnings = warnings
-    return hasFinished
   }
 
   async #mirroring(): Promise<CutoverTopic[]> {
@@ -177,15 +121,85 @@ export class Standby {
     return mirrors.filter(each => each.state === 'mirroring').map(withDetails)
   }
 
-  async #observe(): Promise<readonly string[]> {
-    const mirrors = await this.#mirroring()
-    const stops = new Map(this.#copy.stopped().map(each => [toPartitionName(each), each]))
-    return observeSource(this.#context, mirrors, { stops, schemasAtMs: this.#schemasAtMs })
+  async #record(): Promise<Checks | null> {
+    const stopped = new Set(this.#copy.stopped().map(each => each.topic))
+    // The inventory is stored with the first topic, and a stopped one is likely to be deleted.
+    const mirrors = (await this.#mirroring())
+      .filter(each => each.step === undefined)
+      .toSorted((a, b) => Number(stopped.has(a.name)) - Number(stopped.has(b.name)))
+    if (mirrors.length === 0) return null
+    this.#context.signal.throwIfAborted()
+    await writeInventory(this.#context.target, mirrors, {
+      selection: this.#selection,
+      isContinuous: this.#options.isContinuous === true,
+      sections: this.#jobs.sections,
+    })
+    return {}
   }
 
-  async #copySchemas(options: SchemaCopyOptions): Promise<readonly string[]> {
+  async #follow(): Promise<Checks | null> {
+    const context = this.#context
+    const { sourceClusterId, selection, topics } = this.#copy
+    if (!isUndisturbed(await this.#mirroring())) return null
+    let listing = await readListing(context)
+    requireSource(listing, sourceClusterId)
+    const causes = new Map<string, string>()
+    if (this.#options.isContinuous && !selection.isAssumed) {
+      const { names, unmirrored } = await divideTopics(context.target, listing, selection)
+      // An interrupted start, or another copier, may have left a mirror that nobody copies.
+      const copying = listing.mirrors.filter(at => ['preparing', 'mirroring'].includes(at.state))
+      const wanted = new Set(namesOf(copying)).intersection(new Set(names))
+      // A mirror that the user has deleted on the target is reported, but not copied again.
+      const added = [...wanted.union(new Set(unmirrored)).difference(new Set(topics))]
+      const failure = await this.#newTopics.follow(added, topics).catch(failureMessage)
+      if (typeof failure === 'string') for (const name of added) causes.set(name, failure)
+      for (const [name, reason] of this.#newTopics.rejections) causes.set(name, reason)
+      // The source is not listed again, or a topic that is created meanwhile would look rejected.
+      if (added.length > 0) listing = { ...listing, mirrors: await describeMirrors(context.target) }
+    }
+    const { count, differences } = await compareTopics(context, listing, selection, causes)
+    const all = new Map([...this.#copy.faults(), ...differences].map(each => [each.name, each]))
+    return { topic: { count, differences: [...all.values()] } }
+  }
+
+  async #matchAccess(): Promise<Checks | null> {
     const mirrors = await this.#mirroring()
-    if (!isUndisturbed(mirrors)) return []
+    if (!isUndisturbed(mirrors)) return null
+    const syncs = async (): Promise<boolean> => {
+      if (this.#options.syncAccess !== true) return false
+      await this.#requireOriginalSource(mirrors)
+      this.#context.signal.throwIfAborted()
+      if (isUndisturbed(await this.#mirroring())) return true
+      throw new MirrorConflictError('A promotion has begun.')
+    }
+    await this.#requireOriginalSource(mirrors)
+    const { checks, principal } = await compareAccess(this.#context, this.#selection, syncs)
+    this.#selection = { ...this.#selection, copierPrincipal: principal }
+    return checks
+  }
+
+  /** A source that was rebuilt with its cluster ID has no ACLs, and must not erase the target's. */
+  async #requireOriginalSource(mirrors: readonly CutoverTopic[]): Promise<void> {
+    const { clusterId, topics } = await this.#context.source.metadata(namesOf(mirrors))
+    const byName = new Map(topics.filter(at => at.partitions.length > 0).map(at => [at.name, at]))
+    const isOriginal =
+      clusterId === this.#copy.sourceClusterId &&
+      mirrors.some(each => byName.has(each.name) && isSameTopic(each, byName.get(each.name)!))
+    if (!isOriginal)
+      throw new Rejection('The source has none of the mirrored topics, so it may be another one.')
+  }
+
+  async #observe(): Promise<Checks | null> {
+    const mirrors = await this.#mirroring()
+    const stops = new Map(this.#copy.stopped().map(each => [toPartitionName(each), each]))
+    const facts = { stops, schemasAtMs: this.#schemasAtMs }
+    const group = await observeSource(this.#context, mirrors, facts)
+    return mirrors.some(each => each.step === undefined) ? { group } : null
+  }
+
+  async #copySchemas(options: SchemaCopyOptions): Promise<Checks | null> {
+    const mirrors = await this.#mirroring()
+    if (!isUndisturbed(mirrors)) return null
     const startedAtMs = this.#context.clock.wallMs()
     const { beforeWrite, afterWrites } = await lockingHooks(this.#context, mirrors)
     const copying: Promise<SchemaCopyResult> = this.#options.schemas!.copy({
@@ -197,14 +211,14 @@ export class Standby {
       },
     })
     try {
-      const { skipped } = await copying
-      // The age of the schemas must keep growing while some are missing, because alerts use it.
+      const { subjectCount, skipped } = await copying
+      // A failover reports the time of the last complete copy.
       if (skipped.length === 0) this.#schemasAtMs = startedAtMs
-      return skipped
+      return { subject: { count: subjectCount, differences: skipped } }
     } catch (error) {
       // A promotion has begun, and copies the remaining schemas if it can.
       if (!(error instanceof MirrorConflictError)) throw error
-      return []
+      return null
     }
   }
 }

@@ -37,8 +37,10 @@ interface Cluster {
 interface GroupListing {
   /** Null for a group whose offsets are unknown. */
   readonly groups: Map<string, StoredGroup | null>
-  /** Why some groups or offsets may be missing. */
+  /** Why some groups or offsets may be missing, apart from `denied`. */
   readonly problems: string[]
+  /** The groups that the user may not describe. */
+  readonly denied: string[]
   /** False if a coordinator is unavailable. */
   readonly isAvailable: boolean
 }
@@ -90,14 +92,8 @@ async function readCoordinator(round: RequestRound, nodeId: number): Promise<Fet
   return fetched
 }
 
-/**
- * Makes one attempt. An unavailable coordinator does not hide the groups of the others. With
- * `skipsDenied`, a group that the user may not describe is no problem.
- */
-export async function listStoredGroups(
-  { client, side }: Cluster,
-  { skipsDenied = false } = {},
-): Promise<GroupListing> {
+/** Makes one attempt. An unavailable coordinator does not hide the groups of the others. */
+export async function listStoredGroups({ client, side }: Cluster): Promise<GroupListing> {
   const metadata = await client.metadata([offsetsTopic])
   const round = new RequestRound(client, brokerTimeoutMs)
   const lists = await Promise.all(metadata.brokers.map(each => readCoordinator(round, each.nodeId)))
@@ -108,29 +104,32 @@ export async function listStoredGroups(
   if (!(await mayDescribeCluster(client)))
     problems.push(`Finding all groups requires the DESCRIBE permission on the ${side} cluster.`)
   const groups = new Map<string, StoredGroup | null>()
+  const denied: string[] = []
   const failed: { readonly groupId: string; readonly errorCode: number }[] = []
   for (const group of lists.flatMap(each => each ?? [])) {
     const { groupId } = group
     // A deposed coordinator still lists its groups, with stale offsets.
     const errorCode = groups.has(groupId) ? errorCodes.NOT_COORDINATOR : group.errorCode
     groups.set(groupId, errorCode === errorCodes.NONE ? group : null)
-    if (skipsDenied && errorCode === errorCodes.GROUP_AUTHORIZATION_FAILED) continue
-    if (errorCode !== errorCodes.NONE) failed.push({ groupId, errorCode })
+    if (errorCode === errorCodes.GROUP_AUTHORIZATION_FAILED) denied.push(groupId)
+    else if (errorCode !== errorCodes.NONE) failed.push({ groupId, errorCode })
   }
   for (const [errorCode, affected] of Map.groupBy(failed, each => each.errorCode))
     problems.push(
       `The ${side} does not return the offsets of ${listNames(affected.map(each => each.groupId))}: ${formatKafkaError(errorCode)}`,
     )
-  return { groups, problems, isAvailable }
+  return { groups, problems, denied, isAvailable }
 }
 
-/** Returns every group of the target, or fails. */
+/** Returns every group of the target, or fails. `skipsDenied` omits those that ACLs hide. */
 export const readTargetGroups = (
   client: ClusterClient,
   options: { readonly skipsDenied?: boolean } = {},
 ): Promise<StoredGroup[]> =>
   client.retry(async () => {
-    const { groups, problems } = await listStoredGroups({ client, side: 'target' }, options)
+    const { groups, problems, denied } = await listStoredGroups({ client, side: 'target' })
+    if (denied.length > 0 && options.skipsDenied !== true)
+      problems.push(`The target user needs DESCRIBE on the groups ${listNames(denied)}.`)
     if (problems.length > 0) throw new RetriableError(problems.join(' '), true)
     return [...groups.values()].filter(each => each !== null)
   })

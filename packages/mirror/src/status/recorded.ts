@@ -1,6 +1,7 @@
 /** `trimaran mirror status` without the source: what the copier has recorded on the target. */
 import type { AssignedPartition, ClusterClient } from '@trimaran/client'
 import { partitionName, toPartitionName } from '@trimaran/client/partition-name'
+import { mergeSections } from '@trimaran/metadata/mirror-inventory'
 import {
   type MirrorObservation,
   observationAgeMs,
@@ -8,11 +9,13 @@ import {
 } from '@trimaran/metadata/mirror-observation'
 import type { MirrorContext } from '../context.ts'
 import { type Checkpoint, readCheckpoints } from '../copy/checkpoints.ts'
+import { listRecordedItems } from '../inventory/items.ts'
+import { readInventories } from '../inventory/store.ts'
 import { namesOf } from '../rejection.ts'
 import { byPartition } from '../requests.ts'
 import { readLastKnown, readObservations } from '../standby/observations.ts'
-import type { Mirror } from '../target-state.ts'
-import { findMirrors, type MirrorStatus, toTopicStatus } from './report.ts'
+import { describeMirrors, type Mirror } from '../target-state.ts'
+import { findMirrors, type MirrorStatus, toInventoryStatus, toTopicStatus } from './report.ts'
 
 type Recorded = AssignedPartition & MirrorObservation
 
@@ -92,5 +95,9 @@ export async function recordedStatus(
   const topics = mirrors.map(mirror =>
     toTopicStatus(mirror, byTopic.get(mirror.name)?.map(each => each.status) ?? []),
   )
-  return { isSourceChecked: false, topics }
+  if (mirroring.length === 0) return { isSourceChecked: false, topics }
+  const inventories = await readInventories(context.target, await describeMirrors(context.target))
+  const [sections, items] = [mergeSections(inventories), listRecordedItems(inventories)]
+  const inventory = toInventoryStatus(sections, items, patterns, context.clock.wallMs())
+  return { isSourceChecked: false, topics, ...inventory }
 }

@@ -4,7 +4,16 @@ import { CliError } from '@trimaran/common/tool'
 import { type MirrorState, needsConfirmation } from '@trimaran/metadata'
 import type { PlanIssue } from '@trimaran/metadata/migration/plan-issues'
 import { type CutoverCommand, unfinishedCommand } from '@trimaran/metadata/mirror-cutover'
+import {
+  differenceCount,
+  type ItemKind,
+  type Section,
+  type Sections,
+  sectionsOf,
+} from '@trimaran/metadata/mirror-inventory'
+import { observationAgeMs } from '@trimaran/metadata/mirror-observation'
 import { type CutoverDetails, withDetails } from '../cutover/details.ts'
+import { inScope, type Item } from '../inventory/items.ts'
 import { matchesAny, matchesTopic } from '../plan/selection.ts'
 import type { Divergence } from '../standby/divergence.ts'
 import { describeMirrors, type Mirror } from '../target-state.ts'
@@ -45,6 +54,13 @@ export interface TopicStatus extends Pick<Mirror, 'name' | 'state'> {
   readonly partitions: readonly (PartitionStatus & { readonly partition: number })[]
 }
 
+export interface InventoryRow extends Pick<Section, 'count' | 'problem'> {
+  readonly kind: ItemKind
+  readonly differenceCount: number
+  /** Null if the items have never been compared. */
+  readonly ageMs: number | null
+}
+
 export interface MirrorStatus {
   /** False if the figures are those that the target has recorded. */
   readonly isSourceChecked: boolean
@@ -52,11 +68,15 @@ export interface MirrorStatus {
   /** The sum of the known lags. Without the source it is absent, because it would be outdated. */
   readonly lag?: number
   readonly remainingMs?: number | null
+  /** The comparison of each kind of item. Absent if no topic is being copied. */
+  readonly inventory?: readonly InventoryRow[]
+  /** What a promotion would leave behind, apart from the lag. */
+  readonly differences?: readonly Item[]
   /** The findings of the readiness check. */
   readonly issues?: readonly PlanIssue[]
   /** Only after a promotion with `--source-lost`: the source's topics that are not mirrored. */
   readonly uncopiedTopics?: readonly string[]
-  /** Why `uncopiedTopics` is unknown. */
+  /** Why `inventory` or `uncopiedTopics` is unknown. */
   readonly problem?: string
 }
 
@@ -80,4 +100,20 @@ export function toTopicStatus(mirror: Mirror, partitions: TopicStatus['partition
     sourceLostAtMs: details.sourceLostAtMs,
     partitions,
   }
+}
+
+export function toInventoryStatus(
+  sections: Sections,
+  items: readonly Item[],
+  patterns: readonly string[],
+  nowMs: number,
+): Pick<MirrorStatus, 'inventory' | 'differences'> {
+  const inventory = sectionsOf(sections).map(([kind, each]) => ({
+    kind,
+    count: each.count,
+    differenceCount: differenceCount(each),
+    ageMs: observationAgeMs(each.checkedAtMs, nowMs) ?? null,
+    problem: each.problem,
+  }))
+  return { inventory, differences: inScope(items, patterns) }
 }

@@ -4,7 +4,7 @@ import { deleteGroup } from '@trimaran/admin/groups'
 import { logOffsets } from '@trimaran/admin/log-offsets'
 import { deleteRecordsBefore } from '@trimaran/admin/records'
 import { alterShareOffsets, fetchShareOffsets } from '@trimaran/admin/share-offsets'
-import { earliest, KafkaConnection } from '@trimaran/client'
+import { ClientError, earliest, KafkaConnection } from '@trimaran/client'
 import { apis, encodeBatch, errorCodes, privateApis } from '@trimaran/protocol'
 import { command } from '@trimaran/test-support/cli/in-process-cli'
 import { joinGroup } from '@trimaran/test-support/testkit/group-member'
@@ -14,6 +14,8 @@ import { fenceConfigs } from '../../src/cutover/details.ts'
 import { cancelPromotion, promote } from '../../src/cutover/promote.ts'
 import { runMirror } from '../../src/run.ts'
 import { mirrorStatus } from '../../src/status.ts'
+import { rehearsePromotion } from '../../src/cutover/rehearsal.ts'
+import { describeMirrors } from '../../src/target-state.ts'
 import { crash, mirrorFactory } from './clusters.ts'
 
 const mirrored = await mirrorFactory()
@@ -211,12 +213,38 @@ test('a matching topic without a mirror must be named before the source is fence
   for (const suffix of ['forgotten', 'retired'])
     await source.cluster.createTopic({ name: `${name}.${suffix}` })
   const leaving = leaveBehind => promote(context, { ...options, topics: [`${name}*`], leaveBehind })
-  await expect(leaving([`${name}.retired`])).rejects.toThrow(
-    `stay on the source: ${name}.forgotten.`,
-  )
+  await expect(leaving([`${name}.retired`])).rejects.toThrow(`add --leave-behind=${name}.forgotten`)
   expect([await state(), await source.overrides()]).toEqual(['mirroring', {}])
   await leaving([`${name}.*`])
   expect(await state()).toBe('promoted')
+})
+
+test('a promotion is rejected if it cannot find out what it would leave behind', async () => {
+  const { source, context, options, state } = await mirrored()
+  const { request } = context.source
+  using _ = vi.spyOn(context.source, 'request').mockImplementation(function (api, ...rest) {
+    if (api.name === 'DescribeAcls') throw new ClientError('It is down.')
+    return request.call(this, api, ...rest)
+  })
+  await expect(promote(context, options)).rejects.toThrow(/Cannot compare the topics.*It is down/)
+  expect([await state(), await source.overrides()]).toEqual(['mirroring', {}])
+})
+
+test('a dry run names every obstacle, and changes nothing', async () => {
+  const { name, source, context, options, state } = await mirrored()
+  const rehearse = () => rehearsePromotion(context, { ...options, topics: [`${name}*`] })
+  await source.produce('second')
+  await source.commit(1)
+  expect(await rehearse()).toMatchObject({ topics: [name], groups: [name], lag: 1, rejections: [] })
+  await source.cluster.createTopic({ name: `${name}.new` })
+  await joinGroup(source.cluster, name, name)
+  const [before] = await describeMirrors(context.target, [name])
+  expect((await rehearse()).rejections).toEqual([
+    expect.stringContaining(`--leave-behind=${name}.new`),
+    expect.stringContaining('has members on the source'),
+  ])
+  expect([await state(), await source.overrides()]).toEqual(['mirroring', {}])
+  expect(await describeMirrors(context.target, [name])).toEqual([before])
 })
 
 /** Returns a function that commits the transaction. */

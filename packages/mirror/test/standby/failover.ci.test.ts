@@ -216,13 +216,28 @@ test('a stopped partition and a split group each need their own consent', async 
   const [a, b] = [await mirrored(), await mirrored()]
   await Promise.all([a.store(a.name, 0), b.store(a.name, 0)])
   await a.source.cluster.deleteTopic(a.name)
-  const stops = new Map([[`${a.name}-0`, { kind: 'deleted' }]])
+  await a.source.cluster.createTopic({ name: a.name, partitions: 1 })
+  const stops = new Map([[`${a.name}-0`, { kind: 'recreated' }]])
   const mirrors = await describeMirrors(a.target.client, [a.name])
   await observeSource(a.context, mirrors, { stops, schemasAtMs: null })
-  await expect(a.lose()).rejects.toThrow(/stopped copying \(deleted\).*--allow-stopped/s)
+  await expect(a.lose()).rejects.toThrow(/stopped copying \(recreated\).*--allow-stopped/s)
   await expect(a.lose({ allowStopped: true })).rejects.toThrow(`also reads ${b.name}`)
   await a.lose({ allowStopped: true, allowSplitGroups: true })
   expect([await a.state(), await b.state()]).toEqual(['promoted', 'mirroring'])
+})
+
+test('a topic that the source has deleted neither blocks the failover nor ages its report', async () => {
+  const { name, source, context, cli, state } = await mirrored()
+  await source.cluster.deleteTopic(name)
+  const stops = new Map([[`${name}-0`, { kind: 'deleted' }]])
+  await observeSource(context, await describeMirrors(context.target, [name]), {
+    stops,
+    schemasAtMs: null,
+  })
+  const { code, stdout } = await cli('promote --source-lost --yes')
+  expect([code, await state()]).toEqual([0, 'promoted'])
+  expect(stdout).toContain(`The source had deleted ${name}.`)
+  expect(stdout).not.toContain('The target lacks')
 })
 
 test('the command needs consent but no --source, and shows a missing figure as unknown', async () => {

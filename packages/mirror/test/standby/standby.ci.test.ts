@@ -46,7 +46,7 @@ test('offsets follow the source within the copied records, and so do deletions',
   await source.commit(2)
   await alterShareOffsets(source.client, share, [{ topic: name, partition: 0, offset: 2 }])
   const startMs = Date.now()
-  expect(await pass()).toEqual([])
+  expect((await pass()).differences).toEqual([])
   expect(await target.committed()).toEqual([1, -1, 'at 2'])
   expect(await fetchShareOffsets(target.client, share)).toMatchObject([{ offset: 1 }])
   const known = await lastKnown()
@@ -54,7 +54,7 @@ test('offsets follow the source within the copied records, and so do deletions',
   expect(Math.min(known.observedAtMs, known.groupOffsetsAtMs)).toBeGreaterThanOrEqual(startMs)
 
   for (const each of [name, share]) await deleteGroup(source.client, each)
-  expect(await pass()).toEqual([])
+  expect((await pass()).differences).toEqual([])
   expect(await fetchShareOffsets(target.client, share)).toEqual([])
   expect((await listGroups(target.client)).map(each => each.groupId)).toEqual([share])
 })
@@ -85,7 +85,10 @@ test('a group that cannot be stored is reported and keeps its age, while the oth
   const busy = `${name} busy`
   await joinGroup(target.cluster, busy, name)
   await Promise.all([source.commit(1), source.commit(1, busy)])
-  expect(await pass()).toEqual([expect.stringMatching(/busy.*has members there/)])
+  expect(await pass()).toEqual({
+    count: 2,
+    differences: [{ name: busy, reason: expect.stringMatching(/has members there/) }],
+  })
   expect(await target.committed()).toEqual([1, -1, 'at 1'])
   const after = await lastKnown()
   expect(after.groupOffsetsAtMs).toBe(before.groupOffsetsAtMs)
@@ -139,12 +142,11 @@ test('a planned promotion deletes stale offsets, and needs no access to other gr
 })
 
 test('a new topic is started without the readiness check', async () => {
-  const { name, source, context, states } = await mirrored()
-  const [{ sourceClusterId }] = await states()
+  const { name, source, context } = await mirrored()
   const topics = [name]
   await source.cluster.createTopic({ name: `${name}.added`, partitions: 1 })
   using spy = vi.spyOn(KafkaConnection.prototype, 'requestVersion')
-  await new NewTopics(context, { topics: [`${name}.*`] }).follow(sourceClusterId, topics)
+  await new NewTopics(context, { topics: [`${name}.*`] }).follow([`${name}.added`], topics)
   expect(topics).toEqual([name, `${name}.added`])
   const sent = spy.mock.calls.map(([api]) => api.name)
   expect(sent).toContain('CreateTopics')
@@ -158,8 +160,8 @@ test('a rejected new topic does not keep a standby from restarting', async () =>
   await write(target, occupied)
   await source.produce('second')
   const topics = [name, `${name}.*`]
-  await expect(runMirror(context, { topics })).rejects.toThrow('had records')
-  start({ topics, followNewTopics: true })
+  await expect(runMirror(context, { topics, untilCaughtUp: true })).rejects.toThrow('had records')
+  start({ topics })
   await expect.poll(() => target.read(), eventually).toEqual(['0:first', '1:second'])
   expect(events.join('\n')).toMatch(/occupied.*had records/)
 })
@@ -172,10 +174,10 @@ test('run follows new topics and offsets, while a rejected topic and the schemas
     check: async () => ({ issues: [] }),
     async copy() {
       if (++copyCount > 1) throw new CliError('The registry is down.')
-      return { skipped: [] }
+      return { subjectCount: 0, skipped: [] }
     },
   }
-  start({ topics: [`${name}*`], exclude: [`${name}.excluded`], followNewTopics: true, schemas })
+  start({ topics: [`${name}*`], exclude: [`${name}.excluded`], schemas })
   await expect.poll(async () => (await lastKnown()).schemasAtMs, eventually).not.toBeNull()
   const { schemasAtMs } = await lastKnown()
   await target.cluster.createTopic({ name: occupied, partitions: 1 })
@@ -183,7 +185,7 @@ test('run follows new topics and offsets, while a rejected topic and the schemas
   for (const each of [added, occupied, `${name}.excluded`, 'unselected'])
     await source.cluster.createTopic({ name: each, partitions: 1 })
   await write(source, added)
-  for (const pattern of [/new topics.*occupied.*had records/, /schemas.*registry is down/])
+  for (const pattern of [/all topics.*occupied.*had records/, /schemas.*registry is down/])
     await expect.poll(() => events.join('\n'), eventually).toMatch(pattern)
   await source.produce('second')
   await source.commit(2)
@@ -204,14 +206,17 @@ test.for([
   ],
   [
     'a subject conflicts',
-    async () => ({ skipped: ['A subject conflicts.'] }),
+    async () => ({ subjectCount: 1, skipped: [{ name: 's', reason: 'A subject conflicts.' }] }),
     'A subject conflicts.',
   ],
 ])(
   'a copier restarts although %s, and its schemas stay as old as they are',
   async ([, copy, warning]) => {
     const { name, source, context, events, start, lastKnown } = await mirrored()
-    const healthy = { check: async () => ({ issues: [] }), copy: async () => ({ skipped: [] }) }
+    const healthy = {
+      check: async () => ({ issues: [] }),
+      copy: async () => ({ subjectCount: 0, skipped: [] }),
+    }
     const faulty = { check: () => Promise.reject(new CliError('The check has failed.')), copy }
     const catchUp = schemas => runMirror(context, { topics: [name], untilCaughtUp: true, schemas })
     await catchUp(healthy)

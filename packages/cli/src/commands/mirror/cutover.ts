@@ -1,6 +1,7 @@
 /** The terminal's side of `mirror promote`, `back`, `finish` and `recover`. */
 import { ClusterClient, withClient } from '@trimaran/client'
 import { formatCount, UsageError } from '@trimaran/common/tool'
+import { itemKinds } from '@trimaran/metadata/mirror-inventory'
 import type { MirrorContext } from '@trimaran/mirror/context'
 import { back, cancelBack } from '@trimaran/mirror/cutover/back'
 import { withHeartbeats } from '@trimaran/mirror/cutover/heartbeat'
@@ -10,13 +11,16 @@ import {
   finishMirrors,
   recoverMirrors,
 } from '@trimaran/mirror/cutover/recover'
+import { rehearsePromotion } from '@trimaran/mirror/cutover/rehearsal'
+import { parseItemPatterns } from '@trimaran/mirror/inventory/items'
 import { confirm } from '@trimaran/terminal/confirm'
 import { printJson, printLine, printNotice } from '@trimaran/terminal/output'
 import type { OptionalSourceOptions, SchemaOptions } from '../../program/mirror-options.ts'
 import type { ClientCommandOptions } from '../../program/options.ts'
 import { withMirror } from './connect.ts'
-import { promoteWithoutSource } from './failover.ts'
+import { promoteWithoutSource, rehearseWithoutSource } from './failover.ts'
 import { connectSchemas } from './registries.ts'
+import { describeEffects, printRehearsal } from './rehearsal.ts'
 
 interface Options extends OptionalSourceOptions, SchemaOptions {
   readonly topic: readonly string[]
@@ -84,14 +88,27 @@ async function moveTopics(options: Options, { isBack }: { isBack: boolean }): Pr
 type PromoteOptions = Omit<Options, 'breakLock'> & {
   readonly leaveBehind: readonly string[]
   readonly sourceLost?: boolean
+  readonly dryRun?: boolean
   readonly allowStopped?: boolean
 }
 
-export async function promoteTopics(options: PromoteOptions): Promise<void> {
+async function rehearse(options: PromoteOptions): Promise<void> {
+  const result = await withMirror(options, async context =>
+    rehearsePromotion(context, await libraryOptions(options, context, false)),
+  )
+  printRehearsal(result, describeEffects(result), options)
+}
+
+export async function promoteTopics(given: PromoteOptions): Promise<void> {
+  const leaveBehind = parseItemPatterns('--leave-behind', given.leaveBehind, itemKinds)
+  const options = { ...given, leaveBehind }
+  if (options.dryRun && options.cancel)
+    throw new UsageError('--dry-run cannot rehearse --cancel. Remove one of them.')
   if (!options.sourceLost && options.source === undefined && !options.cancel)
     throw new UsageError(
       "Specify the source's bootstrap servers with --source. If that cluster is lost, pass --source-lost instead.",
     )
+  if (options.dryRun) return options.sourceLost ? rehearseWithoutSource(options) : rehearse(options)
   if (!options.sourceLost) return moveTopics(options, { isBack: false })
   if (options.cancel) return moveTopics({ ...options, sourceFenced: true }, { isBack: false })
   const print = await withCutover(options, true, context => promoteWithoutSource(options, context))

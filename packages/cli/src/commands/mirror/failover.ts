@@ -5,18 +5,27 @@ import { printable } from '@trimaran/common/printable'
 import { formatCount, formatNumber } from '@trimaran/common/tool'
 import type { MirrorContext } from '@trimaran/mirror/context'
 import { listNames } from '@trimaran/mirror/rejection'
-import { type Failover, failOver, type FailoverOptions } from '@trimaran/mirror/standby/failover'
+import {
+  type Failover,
+  failOver,
+  type FailoverOptions,
+  rehearseFailover,
+} from '@trimaran/mirror/standby/failover'
 import { confirm } from '@trimaran/terminal/confirm'
 import { printJson, printLine, printNotice, table } from '@trimaran/terminal/output'
 import type { SchemaOptions } from '../../program/mirror-options.ts'
+import type { ClientCommandOptions } from '../../program/options.ts'
+import { withMirror } from './connect.ts'
 import { lazyTargetRegistry } from './registries.ts'
+import { printRehearsal } from './rehearsal.ts'
 
 interface Options
-  extends SchemaOptions, Pick<FailoverOptions, 'allowSplitGroups' | 'allowStopped'> {
+  extends
+    SchemaOptions,
+    Pick<FailoverOptions, 'allowSplitGroups' | 'allowStopped' | 'leaveBehind'>,
+    ClientCommandOptions {
   readonly topic: readonly string[]
-  readonly bootstrapServer: string
   readonly yes?: boolean
-  readonly json?: boolean
 }
 
 export const formatAge = (ageMs: number | null): string =>
@@ -39,7 +48,12 @@ function lossTable({ partitions }: Failover): string {
   return table(hasStops ? [...head, 'STOPPED'] : head, rows)
 }
 
-function describeLag({ partitions }: Failover): string {
+/** The figures of a topic that the source has deleted would only hide those of the others. */
+const livePartitions = ({ partitions }: Failover) =>
+  partitions.filter(each => each.stop !== 'deleted')
+
+function describeLag(failover: Failover): string {
+  const partitions = livePartitions(failover)
   const known = partitions.filter(each => each.lag !== null)
   const lag = known.reduce((sum, each) => sum + each.lag!, 0)
   const unknownCount = partitions.length - known.length
@@ -53,7 +67,18 @@ function describeLag({ partitions }: Failover): string {
     .join(' ')
 }
 
-function* describeRisks({ partitions, groups, clampedOffsets }: Failover) {
+function* describeRisks(failover: Failover) {
+  const { groups, clampedOffsets, leftBehind, inventoryAgeMs } = failover
+  const partitions = livePartitions(failover)
+  const deleted = new Set(
+    failover.partitions.flatMap(at => (at.stop === 'deleted' ? at.topic : [])),
+  )
+  if (deleted.size > 0)
+    yield `The source had deleted ${listNames([...deleted])}. The copies are promoted too, so delete those that you do not need.`
+  const others = leftBehind.length > 0 ? 'Further topics' : 'Topics'
+  yield inventoryAgeMs === null
+    ? 'The target has no inventory of the source, so any number of topics, users, ACLs and quotas may be missing.'
+    : `${others}, users, ACLs and quotas that changed on the source in the last ${formatAge(inventoryAgeMs)} may differ. Passwords are never compared.`
   yield 'A transaction can be incomplete across partitions: its records can be present in one and missing in another. A group can also be past input records whose results were not copied.'
   if (partitions.some(each => each.groupOffsetsAgeMs === null))
     yield 'Where the age of the group offsets is unknown, they may never have been copied.'
@@ -96,4 +121,13 @@ export async function promoteWithoutSource(options: Options, context: MirrorCont
       `Promoted ${formatCount(result.topics.length, 'topic')}. Start the applications on ${options.bootstrapServer}.`,
     )
   }
+}
+
+export async function rehearseWithoutSource(options: Options): Promise<void> {
+  const own = { ...options, topics: options.topic, targetRegistry: lazyTargetRegistry(options) }
+  const result = await withMirror(options, context => rehearseFailover(context, own), {
+    skipsSource: true,
+  })
+  const effects = [`\n${lossTable(result)}\n`, describeLag(result), ...describeRisks(result)]
+  printRehearsal(result, effects, options)
 }

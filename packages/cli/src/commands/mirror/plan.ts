@@ -1,5 +1,7 @@
 import { printable } from '@trimaran/common/printable'
 import { exitCodes, formatCount } from '@trimaran/common/tool'
+import { parseItemPatterns } from '@trimaran/mirror/inventory/items'
+import { parsePrincipalMap } from '@trimaran/mirror/plan/access-script'
 import { type MirrorPlan, planMirror } from '@trimaran/mirror/plan/plan'
 import {
   dim,
@@ -10,6 +12,7 @@ import {
   table,
   yellow,
 } from '@trimaran/terminal/output'
+import { readText } from '@trimaran/terminal/read-text'
 import type {
   MirrorCommandOptions,
   SchemaOptions,
@@ -25,12 +28,21 @@ const colors = { error: red, warning: yellow, info: dim }
 export const printIssue = ({ level, message }: MirrorPlan['issues'][number]): void =>
   printLine(`${colors[level](`${level}:`)} ${printable(message)}`)
 
+export function selectionOf({ topic, exclude, principalMap: file }: SelectionOptions) {
+  return {
+    topics: topic,
+    exclude: parseItemPatterns('--exclude', exclude, ['user', 'acl', 'quota']),
+    principalMap:
+      file === undefined ? undefined : Object.fromEntries(parsePrincipalMap(readText(file), file)),
+  }
+}
+
 export async function plan(options: PlanCommandOptions): Promise<void> {
   const planned = await withMirror(options, async context => {
     const schemas = await connectSchemas(options, context)
     if (schemas === undefined && options.skipSchemas !== true)
       printNotice('Schemas are not copied without --source-registry.')
-    return planMirror(context, { ...options, topics: options.topic, schemas })
+    return planMirror(context, { ...options, ...selectionOf(options), schemas })
   })
   const { issues } = planned
   const errorCount = issues.filter(({ level }) => level === 'error').length
@@ -41,7 +53,9 @@ export async function plan(options: PlanCommandOptions): Promise<void> {
   )
   if (planned.topics.length > 0) printTopics(planned)
   printLine()
-  printLine('ACLs and quotas are not copied. Review them with trimaran mirror export-access.\n')
+  printLine(
+    'Passwords cannot be copied. To copy ACLs and quotas, pass --sync-access to trimaran mirror run, or review them with trimaran mirror export-access. trimaran mirror status names the differences.\n',
+  )
   for (const issue of issues) printIssue(issue)
   printLine(
     errorCount > 0

@@ -47,7 +47,7 @@ function connect(side: 'source' | 'target', urls: readonly string[], security: S
 export async function connectSchemas(
   options: Partial<SourceOptions> & SchemaOptions,
   context: MirrorContext,
-  { isBack = false } = {},
+  { isBack = false, isAddOnly = isBack }: { isBack?: boolean; isAddOnly?: boolean } = {},
 ): Promise<SchemaAccess['schemas']> {
   if (options.skipSchemas === true) return undefined
   const properties = sourceProperties(options)
@@ -74,7 +74,7 @@ export async function connectSchemas(
   const onTarget = connect('target', target.urls, await registrySecurity(target))
   const copy: SchemaCopy = {
     ...(isBack ? { from: onTarget, to: onSource } : { from: onSource, to: onTarget }),
-    isAddOnly: isBack,
+    isAddOnly,
     onProgress(message) {
       context.signal.throwIfAborted()
       context.onEvent({ kind: 'progress', message })
@@ -117,5 +117,8 @@ const exitCodeOf = ({ failure }: RegistryClientError) =>
 
 function throwAsCliError(error: unknown): never {
   if (!(error instanceof RegistryClientError)) throw error
-  throw new CliError(`Cannot copy the schemas: ${error.message}.`, exitCodeOf(error))
+  throw new CliError(
+    `A request to a schema registry has failed: ${error.message}.`,
+    exitCodeOf(error),
+  )
 }

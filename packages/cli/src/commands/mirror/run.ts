@@ -5,13 +5,14 @@ import { describeMissed } from '@trimaran/mirror/copy/missed-offsets'
 import { type CopyResult, runMirror } from '@trimaran/mirror/run'
 import { printJson, printLine, red } from '@trimaran/terminal/output'
 import { withMirror } from './connect.ts'
-import type { PlanCommandOptions } from './plan.ts'
+import { type PlanCommandOptions, selectionOf } from './plan.ts'
 import { connectSchemas } from './registries.ts'
 
 interface Options extends PlanCommandOptions {
   readonly throttle?: number
   readonly untilCaughtUp?: boolean
   readonly followNewTopics?: boolean
+  readonly syncAccess?: boolean
   readonly acceptGap: readonly string[]
 }
 
@@ -23,10 +24,11 @@ const conclusions: Record<CopyResult['outcome'], string> = {
 }
 
 export async function run(options: Options): Promise<void> {
+  const selectsAll = options.followNewTopics === true && options.topic.length === 0
   const result = await withMirror(options, async context =>
     runMirror(context, {
       ...options,
-      topics: options.topic,
+      ...selectionOf({ ...options, topic: selectsAll ? ['*'] : options.topic }),
       bytesPerSecond: options.throttle,
       acceptedGaps: options.acceptGap,
       schemas: await connectSchemas(options, context),

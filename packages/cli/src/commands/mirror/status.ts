@@ -1,7 +1,9 @@
+import { formatList } from '@trimaran/common/format'
 import { printable } from '@trimaran/common/printable'
 import { exitCodes, formatCount, formatNumber } from '@trimaran/common/tool'
 import { describeMissed } from '@trimaran/mirror/copy/missed-offsets'
 import { formatLag, isMostlyBlocked } from '@trimaran/mirror/copy/progress'
+import { describeItem, pluralOf } from '@trimaran/mirror/inventory/items'
 import { listNames, namesOf } from '@trimaran/mirror/rejection'
 import {
   type MirrorStatus,
@@ -64,11 +66,40 @@ function findErrors({ name, partitions }: TopicStatus): string[] {
 }
 
 const describeUncopied = (names: readonly string[]): string =>
-  `These topics of the source are not mirrored: ${listNames(names)}. Copy the records that you need before you erase the source.`
+  `These topics of the source are not mirrored: ${listNames(names)}. Unless you have already done so, copy those that you need with trimaran mirror salvage --topic NAME before you erase the source.`
 
-const errorsOf = ({ topics, uncopiedTopics = [], problem }: MirrorStatus): string[] => [
+/** A stopped topic is also in the inventory, with the same message. */
+function describeDifferences({ topics, differences = [] }: MirrorStatus): string[] {
+  const stopped = new Set(namesOf(topics.filter(each => each.partitions.some(at => at.stop))))
+  return differences.filter(at => at.kind !== 'topic' || !stopped.has(at.name)).map(describeItem)
+}
+
+function* describeInventory({
+  inventory,
+  differences = [],
+}: MirrorStatus): Generator<string, void, void> {
+  if (inventory === undefined) return
+  if (inventory.length === 0)
+    return yield 'The target has no inventory, so any number of topics, users, ACLs and quotas may be missing. trimaran mirror run records one.'
+  const rows = inventory.map(({ kind, count, differenceCount, ageMs }) => [
+    pluralOf(kind),
+    ...[count, differenceCount].map(each => (ageMs === null ? 'unknown' : formatNumber(each))),
+    formatAge(ageMs),
+  ])
+  yield `${table(['INVENTORY', 'ON THE SOURCE', 'DIFFERENCES', 'AGE'], rows)}\n`
+  // A failure that has lasted is among the differences.
+  const reported = new Set(differences.flatMap(each => (each.name === '*' ? each.kind : [])))
+  const failed = inventory.filter(each => each.problem !== null && !reported.has(each.kind))
+  for (const [problem, all] of Map.groupBy(failed, each => each.problem))
+    yield printable(
+      `The last comparison of the ${formatList(all.map(each => pluralOf(each.kind)))} has failed. ${problem}`,
+    )
+}
+
+const errorsOf = ({ topics, uncopiedTopics = [], problem, ...rest }: MirrorStatus): string[] => [
   ...findUnconfirmed(topics),
   ...topics.flatMap(findErrors),
+  ...describeDifferences({ topics, ...rest }),
   ...(uncopiedTopics.length > 0 ? [describeUncopied(uncopiedTopics)] : []),
   ...(problem === undefined ? [] : [problem]),
 ]
@@ -107,6 +138,7 @@ function printStatus(result: MirrorStatus, errors: readonly string[]): void {
   const head = ['TOPIC', 'STATE', lagTitle, 'STOPPED', 'GROUP OFFSETS AGE']
   printLine(`${table(head, topics.map(toRow))}\n`)
   if (!isSourceChecked) for (const text of describeRecorded(result)) printLine(text)
+  for (const text of describeInventory(result)) printLine(text)
   const failedOver = topics.filter(each => each.sourceLostAtMs !== undefined)
   if (!isSourceChecked && failedOver.length > 0)
     printLine(
@@ -117,7 +149,8 @@ function printStatus(result: MirrorStatus, errors: readonly string[]): void {
     printIssue(issue.level === 'error' ? { ...issue, level: 'warning' } : issue)
   for (const topic of topics) for (const note of findNotes(topic)) printLine(printable(note))
   for (const error of errors) printLine(`${red('error:')} ${printable(error)}`)
-  if (errors.length === 0 && lag !== undefined && topics.some(each => each.state === 'mirroring'))
+  const isCopying = errors.length === describeDifferences(result).length
+  if (isCopying && lag !== undefined && topics.some(each => each.state === 'mirroring'))
     printLine(describeLag(result, lag))
 }
 
