@@ -87,7 +87,7 @@ test.runIf(hasApacheKafka && hasKcat)(
       await kafka.client.retry(() => kafka.client.findCoordinator(kind, 'pipeline'))
     const pipeline = startPipeline(kafka.address)
     // The throttle keeps the copy behind the group, whose offsets must then be clamped.
-    const copier = start('run --throttle 2000', kafka.sourceOptions('reader'))
+    const copier = start('run --throttle 2000 --exclude acl:*', kafka.sourceOptions('reader'))
     const admin = kafkaJs(servers.split(',')).admin()
     onTestFinished(() => admin.disconnect())
     await admin.connect()
@@ -150,6 +150,10 @@ test.runIf(hasApacheKafka && hasKcat)(
 
     const status = await start('status', kafka.sourceOptions('reader')).outcome(timeoutMs)
     expect([status.code, status.stdout]).toEqual([1, expect.stringContaining('has diverged')])
+    const salvage = await start('salvage --yes', kafka.sourceOptions('reader')).outcome(timeoutMs)
+    assert.equal(salvage.code, 0, salvage.stdout + salvage.stderr)
+    const payloadsOf = records => records.map(each => `${each.partition}=${each.payload}`)
+    expect(payloadsOf(await dump(servers, 'output'))).toEqual(payloadsOf(originals[1]))
     const back = await start('back --yes', kafka.sourceOptions('operator')).outcome(timeoutMs)
     expect([back.code, back.stderr]).toEqual([1, expect.stringContaining('cannot be reversed')])
     expect(await copier.outcome(timeoutMs)).toMatchObject({ code: 0 })

@@ -26,6 +26,8 @@ import { startSecuredKafka, timeoutMs } from './secured-kafka.ts'
 
 const canRun = hasApacheKafka && hasKcat && installed('go', ['version'], 'kafka-go needs it')
 const eventually = { timeout: timeoutMs, interval: 1000 }
+/** The target has no authorizer. */
+const withoutAcls = '--exclude acl:*'
 const testTimeoutMs = 6 * timeoutMs
 
 async function setUp(version: string, kafkaNodes: number[], nodes: number) {
@@ -235,7 +237,7 @@ test.runIf(canRun)(
         [['min.compaction.lag.ms', '3600000']],
       )
       expect(await mirror('reader', `plan ${avro.options}`, 1)).toMatch(/not drained.*1 error/s)
-      copier = await copyWithFailures(setup, `run ${avro.options}`)
+      copier = await copyWithFailures(setup, `run ${withoutAcls} ${avro.options}`)
       expect(await mirror('reader', 'status')).toContain('orders')
     })
     await consumers.read('source', 25)
@@ -278,7 +280,7 @@ test.runIf(canRun)(
     const setup = await setUp('3.9.1', [1], 1)
     const { target, load, mirror, servers } = setup
     await mirror('reader', 'plan')
-    await mirror('reader', 'run --until-caught-up')
+    await mirror('reader', `run --until-caught-up ${withoutAcls}`)
     await load.round()
     await mirror('operator', 'promote --yes')
     await expectSameDumps(setup)

@@ -14,9 +14,13 @@ export const timeoutMs = 300_000
 const loginModule = 'org.apache.kafka.common.security.plain.PlainLoginModule required'
 
 const permissions = {
-  reader: { cluster: ['describe'], topic: ['read', 'describeConfigs'], group: ['describe'] },
+  reader: {
+    cluster: ['describe', 'describeConfigs'],
+    topic: ['read', 'describeConfigs'],
+    group: ['describe'],
+  },
   operator: {
-    cluster: ['describe'],
+    cluster: ['describe', 'describeConfigs'],
     topic: ['read', 'write', 'alter', 'alterConfigs'],
     group: ['read'],
   },

@@ -76,3 +76,19 @@ export function checkDivergence(name: string, expected?: Offset, reported?: Offs
   if (reported !== expected)
     violated('X10', `${name} has diverged at ${expected}, but is reported as at ${reported}`)
 }
+
+/** Checks that `salvage` has appended exactly the missing records, in their order (X10). */
+export function checkSalvaged(
+  name: string,
+  missing: readonly Offset[],
+  source: Dump,
+  target: Dump,
+): void {
+  const valuesOf = (records: Dump['records']): string =>
+    records.map(({ value }) => value && Buffer.from(value).toString()).join()
+  const expected = valuesOf(source.records.filter(each => missing.includes(each.offset)))
+  const salvaged = valuesOf(
+    target.records.filter(each => each.headers.some(({ key }) => key.startsWith('trimaran.'))),
+  )
+  if (salvaged !== expected) violated('X10', `${name} has salvaged ${salvaged}, not ${expected}`)
+}

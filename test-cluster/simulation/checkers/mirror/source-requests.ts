@@ -1,6 +1,6 @@
 import { violated } from '../violation.ts'
 
-export type CommandName = 'plan' | 'run' | 'status' | 'promote' | 'failover' | 'back'
+export type CommandName = 'plan' | 'run' | 'status' | 'promote' | 'failover' | 'salvage' | 'back'
 
 const reads =
   /^(ApiVersions|Metadata|Fetch|FindCoordinator|OffsetFetch|OffsetForLeaderEpoch)$|^List|Describe/
@@ -11,6 +11,7 @@ const allowedWrites: Readonly<Record<CommandName, readonly string[]>> = {
   status: [],
   promote: ['IncrementalAlterConfigs'],
   failover: [],
+  salvage: [],
   back: ['IncrementalAlterConfigs', 'InitProducerId', 'Produce', 'OffsetCommit'],
 }
 

@@ -16,6 +16,7 @@ import { Applications } from './applications.ts'
 import { Command } from './command.ts'
 import { atRandom, interrupt } from './cutover-scenarios.ts'
 import { crash, startFaults } from './faults.ts'
+import { salvageAndVerify } from './salvage.ts'
 import { type Migration, topics } from './migration.ts'
 import {
   catchUp,
@@ -55,9 +56,12 @@ function killSource({ source, env }: Migration): void {
   for (const node of source.nodes) crash(source, node, 'process')
 }
 
+/** A source that fails early, or has faults, can leave any kind of item uncompared. */
+const leaveBehind = ['*', 'group:*', 'user:*', 'acl:*']
+
 const startFailover = (migration: Migration, { consents = true } = {}) =>
   new Command(migration, 'failover', context =>
-    failOver(context, { confirm: () => Promise.resolve(consents) }),
+    failOver(context, { leaveBehind, confirm: () => Promise.resolve(consents) }),
   )
 
 /** Declines once, kills some attempts, and returns the report of the last one. */
@@ -143,6 +147,7 @@ async function failOverAndVerify(migration: Migration, standby: Standby): Promis
   await migration.pause(settleMs)
   await waitForTransactions(migration)
   const divergences = await findDivergences(migration)
+  const lost = new Map<string, ReturnType<typeof findMissing>>()
   for (const [name, copy] of copies) {
     const [original, history, loss] = [
       await source.dump(name),
@@ -162,6 +167,7 @@ async function failOverAndVerify(migration: Migration, standby: Standby): Promis
     )
     // Compaction moves the first difference.
     if (!isCompacted) checkDivergence(name, missing[0], divergences.get(name))
+    lost.set(name, missing)
     env.count('recordsCompared', copy.records.length)
     env.count('recordsLost', missing.length)
     env.count('lagReported', loss.lag ?? 0)
@@ -174,6 +180,7 @@ async function failOverAndVerify(migration: Migration, standby: Standby): Promis
   const exit = await startCutover(migration, 'back').exited
   if (exit.kind !== 'failed' || !exit.message.includes('--source-lost'))
     violated('X10', `back after a failover has ${exit.kind}`)
+  await salvageAndVerify(migration, lost)
   env.count('failovers')
 }
 
