@@ -36,7 +36,7 @@ const zstdApiVersionMin = 7
  */
 const decompressedRatioMax = 32
 /** Maximum record errors per response: enough to show the pattern, and about 10 KiB. */
-const recordErrorsMax = 100
+export const recordErrorsMax = 100
 const maxTimestampPosition = 35
 /**
  * The minimum size of a record: one byte each for its length, attributes, timestamp delta, offset
@@ -71,6 +71,12 @@ export interface ProduceRules {
    * batch.
    */
   readonly decompressionBudget?: { leftBytes: number }
+  /** Sees every record, so a compressed batch is always inspected. */
+  readonly visitor?: RecordVisitor | null
+}
+
+export interface RecordVisitor {
+  visit(cursor: RecordCursor, batchIndex: number): void
 }
 
 export interface RecordError {
@@ -216,6 +222,7 @@ function checkRecords(
     header.compression !== 'none' &&
     rules.inspectCompressed === false &&
     !rules.compactedTopic &&
+    !rules.visitor &&
     recordBytesMax(header, rules) >= decompressedBytesMax &&
     hasTrustworthyHeader(header, decompressedBytesMax)
   if (skipsRecords) return checkTimestampOfHeader(header, rules) ?? { ok: true, header }
@@ -286,7 +293,7 @@ function validateEachRecord(
   rules: ProduceRules,
 ): ProduceValidation {
   const range = timestampRange(rules)
-  const { compactedTopic } = rules
+  const { compactedTopic, visitor = null } = rules
   const bytesMax = recordBytesMax(header, rules)
   const { baseTimestampMs, recordCount } = header
   let maxTimestampMs = noTimestampMax
@@ -302,6 +309,7 @@ function validateEachRecord(
     if (cursor.offsetDelta !== index) {
       return invalid(`Record ${index} has the offset delta ${cursor.offsetDelta}.`)
     }
+    if (visitor !== null) visitor.visit(cursor, index)
     const timestampMs = baseTimestampMs + cursor.timestampDelta
     if (timestampMs > maxTimestampMs) maxTimestampMs = timestampMs
     const keyless = compactedTopic && cursor.keyLength < 0

@@ -2,6 +2,7 @@
 import { digestKeys, rewriteBatches } from '@trimaran/log/compaction-jobs'
 import { checkBatches } from '@trimaran/protocol/check-batches'
 import { extractRecords } from '@trimaran/protocol/extract-records'
+import { checkAndScanBatches } from '@trimaran/protocol/schema-references'
 import { serveJobs } from './serve-jobs.ts'
 
-serveJobs([checkBatches, digestKeys, extractRecords, rewriteBatches])
+serveJobs([checkAndScanBatches, checkBatches, digestKeys, extractRecords, rewriteBatches])
