@@ -20,6 +20,7 @@ import { hasDefaultMinIsr, minIsrKey } from './min-isr-origin.ts'
 import { settingDef } from './settings.ts'
 import { controllerStatePrefix, withSharedSettings } from './shared-settings.ts'
 import { topicDefaultText } from './topic-config.ts'
+import { isSchemaValidationKey } from './schema-validation.ts'
 import { topicConfigs } from './topic-config-table.ts'
 
 export interface DescribedConfig {
@@ -95,7 +96,8 @@ function describeTopicDefaults(
   const cached = byBroker.get(brokerId)
   if (cached !== undefined) return cached
   const layers = brokerConfigLayers(image, staticConfig, brokerId)
-  const defaults = [...topicConfigs.values()].map(def => {
+  const kafkaDefs = [...topicConfigs.values()].filter(({ name }) => !isSchemaValidationKey(name))
+  const defaults = kafkaDefs.map(def => {
     const value = normalizeConfigValue(def, topicDefaultText(def, layers))
     return describeConfig(def.name, def, value, withDefaults(def.brokerSynonyms, layers))
   })
@@ -124,7 +126,13 @@ export function describeTopicConfigs(
   const staticConfig = withSharedSettings(image, nodeConfig)
   const partitions = image.topicsByName.get(topicName)?.partitions
   const overrides = image.configs.get(configKey('topic', topicName)) ?? noConfigs
-  return describeTopicDefaults(image, staticConfig, brokerId).map(inherited => {
+  // Kafka lacks these keys, and tools copy what they are told, so they are listed only if set.
+  const vendorKeys = [...overrides.keys()].flatMap(name => {
+    const def = isSchemaValidationKey(name) ? topicConfigs.get(name) : undefined
+    return def === undefined ? [] : describeConfig(name, def, def.defaultValue, [])
+  })
+  const defaults = describeTopicDefaults(image, staticConfig, brokerId)
+  return (vendorKeys.length === 0 ? defaults : [...defaults, ...vendorKeys]).map(inherited => {
     const { name } = inherited
     const override = overrides.get(name)
     if (override === undefined) {

@@ -1,8 +1,18 @@
 import { parseTable } from './config-def.ts'
 
+const strategyClassPrefix = 'io.confluent.kafka.serializers.subject.'
+const strategyNames = ['TopicNameStrategy', 'RecordNameStrategy', 'TopicRecordNameStrategy']
+const strategies = [...strategyNames, ...strategyNames.map(name => strategyClassPrefix + name)]
+
+const schemaValidationRows = (part: string): string => `
+confluent.${part}.schema.validation | boolean | false |  |  | Rejects a record whose ${part} has no schema ID of the topic's subject.
+confluent.${part}.subject.name.strategy | string | ${strategyClassPrefix}TopicNameStrategy |  | {${strategies.join()}} | How schema ID validation names the subject of ${part}s.
+redpanda.${part}.schema.id.validation | boolean | false |  |  | Redpanda's name for confluent.${part}.schema.validation.
+redpanda.${part}.subject.name.strategy | string | TopicNameStrategy |  | {${strategies.join()}} | Redpanda's name for confluent.${part}.subject.name.strategy.`
+
 /**
- * The topic keys of Kafka 4.4.0. Column 4 lists the broker keys that provide the default. Those in
- * hours or minutes are converted to milliseconds.
+ * The topic keys of Kafka 4.4.0, and those of schema ID validation. Column 4 lists the broker keys
+ * that provide the default. Those in hours or minutes are converted to milliseconds.
  */
 export const topicConfigs = parseTable(
   `
@@ -43,6 +53,8 @@ segment.index.bytes | int | 10485760 | log.index.size.max.bytes | >=4 | Maximum 
 segment.jitter.ms | long | 0 | log.roll.jitter.ms log.roll.jitter.hours | >=0 | Maximum random jitter subtracted from segment.ms, so that partitions do not roll together.
 segment.ms | long | 604800000 | log.roll.ms log.roll.hours | >=1 | Age at which a segment is rolled even if it is not full.
 unclean.leader.election.enable | boolean | false | unclean.leader.election.enable |  | Whether an out-of-sync replica may be elected leader as a last resort, which can lose data.
+${schemaValidationRows('key')}
+${schemaValidationRows('value')}
 `,
   'topic',
 )

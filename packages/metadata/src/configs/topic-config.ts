@@ -1,4 +1,5 @@
 import { type BrokerId, must } from '@trimaran/common'
+import type { SubjectStrategies } from '@trimaran/protocol/schema-references'
 import { configKey, noConfigs } from '../image/image.ts'
 import type { Image } from '../image/image-types.ts'
 import { unconfiguredMinIsr } from '../partitions/min-isr.ts'
@@ -6,6 +7,7 @@ import { type ConfigDef, type ConfigValue, parseConfigValueOrThrow } from './con
 import { type BrokerConfigLayer, collectSynonyms } from './config-sources.ts'
 import { LayeredCache } from './layered-cache.ts'
 import { hasDefaultMinIsr } from './min-isr-origin.ts'
+import { isSchemaValidationKey, subjectStrategiesOf } from './schema-validation.ts'
 import { topicConfigs } from './topic-config-table.ts'
 
 /**
@@ -55,6 +57,8 @@ export interface TopicConfig {
   readonly segmentIndexBytes: number
   readonly segmentJitterMs: number
   readonly segmentMs: number
+  /** Absent unless the topic has schema ID validation. */
+  readonly subjectStrategies?: SubjectStrategies
   readonly uncleanLeaderElectionEnable: boolean
 }
 
@@ -82,13 +86,16 @@ export function topicDefaultText(def: ConfigDef, layers: readonly BrokerConfigLa
   return scale === 1 ? synonym.value : `${value * scale}`
 }
 
+/** The keys that each become one field of `TopicConfig`. */
+const kafkaKeys = [...topicConfigs].filter(([name]) => !isSchemaValidationKey(name))
+
 function resolve(
   overrides: ReadonlyMap<string, string>,
   base: TopicConfig | null,
   layers: readonly BrokerConfigLayer[],
 ): TopicConfig {
-  const config: Record<string, ConfigValue> = base === null ? {} : { ...base }
-  for (const [name, def] of topicConfigs) {
+  const config: Record<string, ConfigValue | SubjectStrategies> = base === null ? {} : { ...base }
+  for (const [name, def] of kafkaKeys) {
     const override = overrides.get(name)
     if (override !== undefined) config[toCamelCase(name)] = parseConfigValueOrThrow(def, override)
     else if (base === null)
@@ -96,6 +103,8 @@ function resolve(
   }
   if (layers.some(({ values }) => hasDefaultMinIsr(values)))
     config['minInsyncReplicas'] = unconfiguredMinIsr
+  const subjectStrategies = subjectStrategiesOf(overrides)
+  if (subjectStrategies !== null) config['subjectStrategies'] = subjectStrategies
   return Object.freeze(config) as unknown as TopicConfig
 }
 
