@@ -15,13 +15,16 @@ import {
   registryClientId,
   isProgrammingError,
   unexpectedErrorFields,
+  waitAtMost,
 } from '@trimaran/common'
+import type { SchemaQuery, SchemaVerdicts } from '@trimaran/protocol/schema-references'
 import { systemClock } from '@trimaran/runtime/clock'
 import { systemRandom } from '@trimaran/runtime/random'
 import { dispatch } from './api/dispatch.ts'
 import { deleteEverything } from './core/deletes.ts'
 import { RegistryError } from './core/errors.ts'
 import { stateMemoryBytes } from './core/memory.ts'
+import { isRegisteredUnderSubject } from './core/subject-checks.ts'
 import { errorResponse, type RegistryRequest, type RegistryResponse } from './exchange.ts'
 import { brokerTimeoutMs, type StorePorts, TransientError } from './store/ports.ts'
 import { SchemaStore } from './store/schema-store.ts'
@@ -42,6 +45,9 @@ interface RegistryOptions {
  * permanently deleted through another node.
  */
 const pollIntervalMs = 1000
+
+/** How long schema ID validation waits for the topic. It is below the broker's own limit. */
+const validationReadMs = 800
 
 const createRequestPort =
   (client: ClusterClient): StorePorts['request'] =>
@@ -109,6 +115,25 @@ export class Registry {
       })
       return errorResponse(500, "Internal error. The node's log has the details.")
     }
+  }
+
+  /**
+   * Decides the queries of schema ID validation. Valid IDs come from memory, even during an outage.
+   * Any other may have just been registered through another node, so the topic is read first.
+   */
+  async checkSchemas(queries: readonly SchemaQuery[]): Promise<SchemaVerdicts> {
+    const check = (query: SchemaQuery) => isRegisteredUnderSubject(this.#store.catalog, query)
+    if (queries.every(check)) return queries.map(() => true)
+    const reading = this.#store.catchUp().then(
+      () => true,
+      (error: unknown) => {
+        // The background poll logs an outage.
+        if (error instanceof RegistryError) return false
+        throw error
+      },
+    )
+    const isCurrent = await waitAtMost(systemClock, validationReadMs, reading)
+    return queries.map(query => check(query) || (isCurrent === true ? false : null))
   }
 
   /** True if the topic has more schemas than fit in this node's memory limit. */

@@ -83,6 +83,11 @@ export interface ParsedSchema {
    * referenced types, so a schema with inlined references has the same key.
    */
   equivalenceKey(): string
+  /**
+   * The names after which the record name strategies name a subject: the full name of an Avro type,
+   * the `title` of a JSON schema, or the full name of each Protobuf message.
+   */
+  recordNames(): string[]
   /** Equivalent schemas are interchangeable only if this is equal too. Empty once normalized. */
   messageIndexKey?(): string
   /** Throws if the default of a field does not have its type. Parsing Avro does not check that. */

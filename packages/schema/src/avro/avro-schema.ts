@@ -14,7 +14,7 @@ import { encodeAvro } from './avro-encoder.ts'
 import { describeValue } from './avro-messages.ts'
 import { type AvroDocument, parseDocument } from './avro-parser.ts'
 import { printFlattened, printSchema } from './avro-printer.ts'
-import type { AvroType, NamedType } from './avro-types.ts'
+import { type AvroType, isNamed, type NamedType } from './avro-types.ts'
 
 interface ParsedAvro extends ParsedSchema {
   /** Decodes data without Confluent's framing, where top-level `bytes` have a length prefix. */
@@ -78,6 +78,10 @@ class AvroSchema implements ParsedAvro {
 
   equivalenceKey(): string {
     return printFlattened(this.#root)
+  }
+
+  recordNames(): string[] {
+    return isNamed(this.#root) ? [this.#root.fullName] : []
   }
 
   formatted(format: string): string | null {

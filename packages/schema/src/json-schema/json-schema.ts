@@ -55,6 +55,12 @@ class JsonSchema implements ParsedSchema {
     return printJson(this.#root.json)
   }
 
+  recordNames(): string[] {
+    const { json } = this.#root
+    const title = json instanceof Map ? json.get('title') : undefined
+    return typeof title === 'string' ? [title] : []
+  }
+
   normalized(): string {
     return printJson(this.#root.json, { sortsKeys: true })
   }

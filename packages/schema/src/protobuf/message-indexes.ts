@@ -29,6 +29,12 @@ export const indexesOf = (schema: ProtobufSchema, { parent, file, proto }: DescM
         parent.proto.nestedType.filter(isDeclaredIn(schema)).indexOf(proto),
       ]
 
+/** The full names of the messages that a record can contain. */
+export const messageNames = (schema: ProtobufSchema): string[] =>
+  scopesOf(fileWithMessages(schema).proto).flatMap(({ name, messages }) =>
+    messages.filter(type => !isMapEntry(type)).map(type => qualify(name, type.name)),
+  )
+
 /** Lists the messages whose index is shifted by declared map entry types. */
 export const messageIndexKey = (schema: ProtobufSchema): string =>
   scopesOf(schema.file.proto)

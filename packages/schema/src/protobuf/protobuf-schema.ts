@@ -7,7 +7,7 @@ import { messageAt, protobufToJson, readMessageIndexes } from './decoder.ts'
 import { findMessage, jsonToProtobuf, labelIfAmbiguous } from './encoder.ts'
 import { ElementBudget } from './limits.ts'
 import type { ProtobufSchema } from './linker.ts'
-import { messageIndexKey } from './message-indexes.ts'
+import { messageIndexKey, messageNames } from './message-indexes.ts'
 import { parseFile } from './parser.ts'
 import { serializeFile } from './serialized.ts'
 
@@ -31,6 +31,7 @@ export function parseProtobuf(source: SchemaSource): ParsedProtobuf {
     canonical: () => print('canonical'),
     normalized: () => print('normalized'),
     equivalenceKey: () => print('key'),
+    recordNames: () => messageNames(files),
     messageIndexKey: () => messageIndexKey(files),
     formatted: format => (format === 'serialized' ? serializeFile(files.file.proto) : null),
     incompatibilities(old, options) {
