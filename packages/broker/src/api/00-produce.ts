@@ -13,6 +13,8 @@
  * - A request is validated against the metadata at its arrival (`produce-checks.ts`). It is
  *   appended immediately, unless it needs several time slices (`produce-job.ts`) or a worker
  *   thread. In that case, later produce requests on the connection queue behind it.
+ * - If the topic has schema ID validation, a record without an ID of its subject fails the batch
+ *   with INVALID_RECORD. An unavailable registry gives NOT_ENOUGH_REPLICAS (`schema-validation/`).
  * - With NOT_LEADER_OR_FOLLOWER, v10+ returns the current leader and its endpoint (KIP-951). v13
  *   identifies topics by id (KIP-516).
  * - Writes to internal topics fail with INVALID_TOPIC_EXCEPTION, regardless of the client id.

@@ -113,6 +113,7 @@ export async function appendAsLeader(
   if (topic === undefined) return { errorCode: errorCodes.UNKNOWN_TOPIC_ID }
   // The sender has applied the size limit and set the timestamps. If a codec's framing, this
   // broker's own default or network latency could still reject the batch, every retry would fail.
+  // Schema IDs are not validated, because a dead letter may have no value or a malformed one.
   const rules = {
     ...batchRules(topic, produceVersion, context),
     maxMessageBytes: 2 ** 31 - 1,

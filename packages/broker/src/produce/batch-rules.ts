@@ -1,6 +1,6 @@
 import type { BrokerId, Clock } from '@trimaran/common'
 import type { Image, TopicImage } from '@trimaran/metadata'
-import type { BatchRules } from '@trimaran/protocol'
+import type { TopicRules } from '@trimaran/protocol/schema-references'
 import type { BrokerConfig } from '../config/config.ts'
 import { topicConfig } from '../config/topic-configs.ts'
 
@@ -15,7 +15,7 @@ interface CachedRules {
   readonly configs: Image['configs']
   readonly brokerConfig: BrokerConfig
   readonly nodeId: BrokerId
-  readonly rules: BatchRules
+  readonly rules: TopicRules
 }
 
 /** The last result for each topic, which under load many requests share. */
@@ -27,7 +27,7 @@ export function batchRules(
   apiVersion: number,
   context: Context,
   image = context.image(),
-): BatchRules {
+): TopicRules {
   const last = lastRules.get(topic)
   if (
     last?.configs === image.configs &&
@@ -48,7 +48,7 @@ function resolveRules(
   apiVersion: number,
   context: Context,
   image: Image,
-): BatchRules {
+): TopicRules {
   const config = topicConfig(image, context.config, context.nodeId, topic.name)
   const type = config.compressionType
   return {
@@ -64,5 +64,6 @@ function resolveRules(
     inspectCompressed: context.config.inspectCompressed || type !== 'producer',
     codec: type === 'producer' ? null : type === 'uncompressed' ? 'none' : type,
     level: type === 'gzip' ? config.compressionGzipLevel : config.compressionZstdLevel,
+    subjectStrategies: config.subjectStrategies ?? null,
   }
 }

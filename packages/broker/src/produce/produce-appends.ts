@@ -3,6 +3,7 @@ import { freeBuffer } from '@trimaran/common'
 import type { AppendPartition, OpenProduce } from '@trimaran/replication'
 import { partitionOf } from '../metadata/topics.ts'
 import { rejectFalseDuplicate } from '../mirror.lazy.ts'
+import { applySchemaChecks } from '../schema-validation.lazy.ts'
 import type { Appended } from '../transactions/connection-order.ts'
 import { withVerifiedBatches } from '../transactions/verified-batches.ts'
 import { type ProducedPartition, type ProduceJob, weightOf } from './produce-job.ts'
@@ -12,6 +13,8 @@ type Outcome = Appended<OptionalResponse> | Promise<Appended<OptionalResponse>>
 
 /** Must be called in the order of the connection's requests. */
 export function verifyAndAppend(job: ProduceJob): Outcome {
+  const applying = job.schemaChecks === null ? undefined : applySchemaChecks(job)
+  if (applying !== undefined) return applying.then(() => verifyAndAppend(job))
   const { transactionalId, context } = job
   if (transactionalId === null) return append(job)
   const batches: AppendPartition[] = []

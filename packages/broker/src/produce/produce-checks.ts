@@ -6,7 +6,6 @@ import { arrayOfLength, type JobPayload } from '@trimaran/common'
 import { type Image, type TopicImage, internalTopics, readOnlyReason } from '@trimaran/metadata'
 import {
   type BatchHeader,
-  type BatchRules,
   type BatchCheckResult,
   checkBatches,
   errorCodes,
@@ -14,6 +13,7 @@ import {
   readBatchHeader,
   validateProduceBatch,
 } from '@trimaran/protocol'
+import type { TopicRules } from '@trimaran/protocol/schema-references'
 import { batchRules } from './batch-rules.ts'
 import {
   ProducedPartition,
@@ -24,14 +24,20 @@ import {
   weightOf,
 } from './produce-job.ts'
 import { partitionOf } from '../metadata/topics.ts'
+import { checkWithSchemas, lookUpSchemas, runChecksWithSchemas } from '../schema-validation.lazy.ts'
 
 type TopicData = ProduceRequest['topicData'][number]
 
-/** Returns a promise only if the validation is interrupted or uses a worker thread. */
+/** Returns a promise only if validation is interrupted, or waits for a thread or the registry. */
 export function checkProduce(job: ProduceJob): void | Promise<void> {
   const checking = job.runPhase(checkTopics)
-  return checking === undefined ? checkDeferred(job) : checking.then(() => checkDeferred(job))
+  const checked =
+    checking === undefined ? checkDeferred(job) : checking.then(() => checkDeferred(job))
+  return checked === undefined ? checkSchemas(job) : checked.then(() => checkSchemas(job))
 }
+
+const checkSchemas = (job: ProduceJob): void | Promise<void> =>
+  job.schemaChecks === null ? undefined : lookUpSchemas(job)
 
 function checkTopics(job: ProduceJob): boolean {
   const topicData = job.topicData as readonly TopicData[]
@@ -95,10 +101,13 @@ function checkPartition(partition: ProducedPartition, job: ProduceJob): void {
   const { topic, index, records } = partition
   if (topic.rejection !== null) return partition.reject(topic.rejection)
   if (partitionOf(topic.image, index) === undefined) return partition.reject(unknownPartition)
-  const rules = topic.rules as BatchRules
+  const rules = topic.rules as TopicRules
   if (records !== null && needsCodec(records, rules))
     return void (job.deferred ??= []).push(partition)
-  const validation = validateProduceBatch(records, rules)
+  const validation =
+    rules.subjectStrategies === null
+      ? validateProduceBatch(records, rules)
+      : checkWithSchemas(partition, job)
   if (validation.ok) accept(partition, records as Uint8Array, validation.header, job)
   else partition.reject(validation)
 }
@@ -118,10 +127,13 @@ function accept(
 function checkDeferred(job: ProduceJob): void | Promise<void> {
   const { deferred, context } = job
   if (deferred === null) return
-  const result = context.threads.run(checkBatches, {
-    data: deferred.map(({ topic }) => topic.rules as BatchRules),
+  const input = {
+    data: deferred.map(({ topic }) => topic.rules as TopicRules),
     bytes: deferred.map(({ records }) => records as Uint8Array),
-  })
+  }
+  const result = input.data.some(rules => rules.subjectStrategies !== null)
+    ? runChecksWithSchemas(input, job)
+    : context.threads.run(checkBatches, input)
   if (!(result instanceof Promise)) return applyCheckResults(deferred, result, job)
   return result.then(completed => {
     context.quota?.chargeWorkerTime(completed.elapsedMs)

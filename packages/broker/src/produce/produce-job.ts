@@ -10,12 +10,17 @@ import {
 import type { Image, TopicImage } from '@trimaran/metadata'
 import {
   type apis,
-  type BatchRules,
   errorCodes,
   type RecordError,
   type RequestOf,
   type ResponseOf,
 } from '@trimaran/protocol'
+import type {
+  ReferenceBudget,
+  SchemaReference,
+  SchemaScan,
+  TopicRules,
+} from '@trimaran/protocol/schema-references'
 import type {
   Acks,
   AppendPartition,
@@ -46,7 +51,7 @@ export interface ProducedTopic {
   readonly partitionResponses: ProducedPartition[]
   /** Both are undefined if the topic does not exist. */
   readonly image: TopicImage | undefined
-  readonly rules: BatchRules | undefined
+  readonly rules: TopicRules | undefined
   /** Applies to all of the topic's partitions. */
   readonly rejection: Rejection | null
 }
@@ -90,6 +95,19 @@ export class ProducedPartition {
     this.errorMessage = errorMessage ?? null
     this.recordErrors = recordErrors ?? noRecordErrors
   }
+}
+
+/** A batch of a topic with schema ID validation. */
+export interface SchemaCheck {
+  readonly partition: ProducedPartition
+  readonly scan: SchemaScan
+  /** The references that need a verdict of the registry, each with its key in `verdicts`. */
+  readonly unconfirmed: { readonly reference: SchemaReference; readonly key: string }[]
+}
+
+export interface SchemaChecks extends ReferenceBudget {
+  readonly batches: SchemaCheck[]
+  verdicts: ReadonlyMap<string, boolean> | null
 }
 
 /**
@@ -136,6 +154,8 @@ export class ProduceJob implements SlicedJob {
   topicPosition = 0
   /** The batches that need decompression or recompression. */
   deferred: ProducedPartition[] | null = null
+  /** Null unless a topic has schema ID validation, and again once that has finished. */
+  schemaChecks: SchemaChecks | null = null
 
   applyVerification: ApplyVerification | null = null
   open: OpenProduce | null = null
