@@ -7,7 +7,12 @@ import {
 } from '@trimaran/admin/configs'
 import { splitIntoChunks } from '@trimaran/admin/request-round'
 import type { ClusterClient } from '@trimaran/client'
-import { topicConfigs } from '@trimaran/metadata'
+import {
+  isSchemaValidationKey,
+  schemaValidationKeys,
+  schemaValidationValue,
+  topicConfigs,
+} from '@trimaran/metadata'
 import { checkConfig } from '@trimaran/metadata/migration/unsupported'
 import { errorCodes } from '@trimaran/protocol'
 import { fenceConfigs, isFence } from '../cutover/details.ts'
@@ -81,6 +86,25 @@ function withTimestampLimits(source: Configs): Configs {
     .concat(replaced.map(name => ({ ...old, name })))
 }
 
+/**
+ * Returns the configs of schema ID validation that have an effect on the source. The vendors report
+ * these keys for every topic, and Redpanda reports both names of a setting, of which its own wins.
+ */
+function effectiveSchemaValidation(source: Configs): Configs {
+  const effective = (keys: readonly string[]): ConfigEntry | undefined => {
+    const entries = keys.flatMap(key => source.filter(each => each.name === key && each.value))
+    return entries.find(each => each.configSource !== configSources.default) ?? entries[0]
+  }
+  return Object.values(schemaValidationKeys).flatMap(keys => {
+    const enable = effective(keys.enable)
+    if (enable === undefined || schemaValidationValue(enable.value ?? '') !== 'true') return []
+    return [enable, effective(keys.strategy) ?? []].flat()
+  })
+}
+
+const validationNote =
+  "Schema ID validation is copied. Every broker of the target must run the schema registry, with the source's schemas."
+
 export function translateConfigs(topic: string, source: Configs) {
   const configs: Record<string, string> = {}
   const droppedKeys: string[] = []
@@ -88,7 +112,10 @@ export function translateConfigs(topic: string, source: Configs) {
   const translations: string[] = []
   /** The target keeps its current value of these keys. */
   const heldKeys = new Set(isFenced(source) ? Object.keys(fenceConfigs) : [])
-  for (const entry of withTimestampLimits(source)) {
+  const validation = effectiveSchemaValidation(source)
+  const others = withTimestampLimits(source).filter(({ name }) => !isSchemaValidationKey(name))
+  if (validation.length > 0) translations.push(validationNote)
+  for (const entry of [...others, ...validation]) {
     const { name, value, configSource } = entry
     const defaultValue = topicConfigs.get(name)?.defaultValue ?? value
     const isSet = configSource !== configSources.default || value !== defaultValue
@@ -113,7 +140,11 @@ export function translateConfigs(topic: string, source: Configs) {
 export function diffConfigs(topic: string, source: Configs, target: Configs) {
   const { configs, problems, heldKeys } = translateConfigs(topic, source)
   const overrides = target.filter(({ configSource }) => configSource === configSources.topic)
-  const changes = withTimestampLimits(source)
+  // Trimaran does not report a key of schema ID validation once it has been deleted.
+  const deleted = overrides.filter(
+    ({ name }) => isSchemaValidationKey(name) && !source.some(each => each.name === name),
+  )
+  const changes = [...withTimestampLimits(source), ...deleted]
     .filter(({ name, value }) => isCopied(name) && value !== null && !heldKeys.has(name))
     .filter(({ name }) => configs[name] !== configValue(overrides, name))
     .map(({ name }): ConfigChange => [name, configs[name] ?? null])
