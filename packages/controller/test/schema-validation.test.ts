@@ -25,7 +25,7 @@ async function setUp(second = withRegistry) {
 }
 
 test.each([
-  [{}, 'until these brokers are upgraded: 2.'],
+  [{ settings: null }, 'until these brokers are upgraded: 2.'],
   [upgraded, 'Set schema.registry.listener on these brokers, and restart them: 2.'],
 ])('validation cannot be enabled while a broker has registered with %j', async (second, fix) => {
   const { alter } = await setUp(second)
@@ -54,12 +54,14 @@ test('a broker of 0.7.0 cannot register while a topic has validation', async () 
   const { cluster, alter } = await setUp()
   const { formatVersion } = cluster.image
   expect(await alter({ [enableKey]: 'true' })).toBeNull()
-  expect(await cluster.register(2)).toMatchObject({
+  expect(await cluster.register(2, { settings: null })).toMatchObject({
     errorCode: errorCodes.UNSUPPORTED_VERSION,
     errorMessage: expect.stringContaining('schema ID validation of topic orders'),
   })
   expect(await alter({ [enableKey]: null })).toBeNull()
-  expect(await cluster.register(2)).toMatchObject({ errorCode: errorCodes.NONE })
+  expect(await cluster.register(2, { settings: null })).toMatchObject({
+    errorCode: errorCodes.NONE,
+  })
   expect(cluster.image.formatVersion).toBe(formatVersion)
 })
 
