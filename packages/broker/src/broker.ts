@@ -80,6 +80,8 @@ import type { MirrorProgress } from './mirror/progress.ts'
 import { ProducerIds } from './produce/producer-ids.ts'
 import { MetadataPropagation } from './admin/propagation.ts'
 import { RecentlyFencedBrokers } from './metadata/recently-fenced.ts'
+import { SchemaValidator } from './schema-validation.lazy.ts'
+import type { SchemaRegistryPort } from './schema-validation/schema-validator.ts'
 import { ShareLeader } from './share/share-leader.ts'
 import { ShareState } from './share-state/share-state.ts'
 import { isServedWithStaleMetadata } from './metadata/stale-metadata.ts'
@@ -105,6 +107,7 @@ export interface BrokerOptions {
     readonly hashing: Hashing
     readonly threads: Threads
     readonly checkStores?: CheckStores | undefined
+    readonly schemaRegistry?: (() => SchemaRegistryPort | null) | undefined
     readonly inspection: Inspection
     readonly aclIndexer?: AclIndexer | null
     readonly objectStore?: ObjectStore | undefined
@@ -150,7 +153,10 @@ export interface BrokerStatus {
 /** The ports that request handlers use directly. */
 function handlerPorts(ports: BrokerOptions['ports']) {
   const { hashing, threads, readEvents, checkStores, inspection, aclIndexer, logLevels } = ports
-  return { hashing, threads, readEvents, checkStores, inspection, aclIndexer, logLevels }
+  let validator: SchemaValidator | undefined
+  const schemaValidator = (): SchemaValidator => (validator ??= new SchemaValidator(ports))
+  const direct = { hashing, threads, readEvents, checkStores, inspection, aclIndexer, logLevels }
+  return { ...direct, schemaValidator }
 }
 
 /**

@@ -19,6 +19,7 @@ export { consumerOffsetsTopic, internalTopics, transactionStateTopic } from '@tr
 export { topicReplicaConfig } from './config/topic-configs.ts'
 export { topicNameError } from './metadata/topics.ts'
 export { ReplicaManager } from '@trimaran/replication'
+export type { SchemaRegistryPort } from './schema-validation/schema-validator.ts'
 export type { CheckStores } from './dispatch/context.ts'
 export type { Inspection, NodeDetails } from './diagnostics/inspection.ts'
 export type { StalledPartition } from './diagnostics/request-stalls.ts'

@@ -20,6 +20,7 @@ import {
 } from './partition-directories.ts'
 import { completeReplicas } from './partition-state.ts'
 import { convertLog } from './quorum-log.ts'
+import { checkSchemaValidation } from './schema-validation.ts'
 import { verifySegments } from './segment-checks.ts'
 import { checkSegmentGaps } from './segment-gaps.ts'
 import {
@@ -117,6 +118,7 @@ export async function planImport(
     checkMissingSegments(image, config, used),
     checkLeaderCandidates(translator),
     checkElections(image, config),
+    checkSchemaValidation(image, config),
     checkAuthorizer(image, config, options),
   )
   const hasFailed = found.some(({ level }) => level === 'error')

@@ -57,6 +57,7 @@ export * from './configs/shared-settings.ts'
 
 export * from './configs/settings.ts'
 export * from './configs/topic-config.ts'
+export * from './configs/schema-validation.ts'
 export { topicConfigs } from './configs/topic-config-table.ts'
 export * from './records/format-version.ts'
 export {

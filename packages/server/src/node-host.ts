@@ -429,6 +429,7 @@ export class NodeHost {
       ...this.#startMonitoring(),
       clients: this.#listener,
       consolePort: () => this.consolePort,
+      schemaRegistry: () => this.#registry,
       waits: () => this.#readiness?.waits ?? [],
       listenerWarnings: () => this.warningSources.warnings(),
       checkStores: tls === null ? undefined : validatorWithProviders(tls, config.properties),

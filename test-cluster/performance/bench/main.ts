@@ -10,6 +10,7 @@ import { runHungFollower } from './hung-follower.ts'
 import { runMirrorBenchmark } from './mirror.ts'
 import { runNetwork } from './network/main.ts'
 import { runPerCore } from './per-core/main.ts'
+import { runSchemaValidation } from './schema-validation.ts'
 import { runScrub } from './scrub.ts'
 import { runRatios } from './ratios/main.ts'
 import { runRegistry } from './registry.ts'
@@ -105,6 +106,7 @@ async function main(args: string[]): Promise<void> {
     '--disks': runDisks,
     '--hung-follower': runHungFollower,
     '--registry': runRegistry,
+    '--schema-validation': runSchemaValidation,
     '--scrub': runScrub,
   })) {
     if (!args.includes(flag)) continue

@@ -34,6 +34,7 @@ export const usage = `Builds the package and benchmarks it over the Kafka protoc
   --mirror             Compare trimaran mirror with MirrorMaker 2 instead. Accepts --smoke and
                        --release.
   --registry           Run the benchmark of the schema registry instead.
+  --schema-validation  Run the benchmark of schema ID validation instead.
   --scrub              Run the benchmark of the scrubber and trimaran verify instead.
   --network            Run the benchmark of slow and faulty links instead; see --network --help.
   --per-core           Run the per-core loads with other settings; see --per-core --help.

@@ -29,6 +29,7 @@ const unusedFeatures = {
   'inter-node authentication': /link-security\/(link-authenticator|handshake)/,
   'the console': /packages\/(console|web|admin)\/src\/|@bufbuild/,
   'the schema registry': /packages\/(registry|schema)\/src\/|server\/src\/(registry|in-process)\//,
+  'schema ID validation': /broker\/src\/schema-validation\/|records\/schema-references/,
   'consumer groups': /coordinator\/src\/(group\/|consumer\/heartbeat)/,
   'dead-letter queues': /broker\/src\/dead-letters\//,
   'share groups': /coordinator\/src\/share\/|share-state-shard|share\/share-partition/,

@@ -34,6 +34,7 @@ import type { ProducerIds } from '../produce/producer-ids.ts'
 import type { MetadataPropagation } from '../admin/propagation.ts'
 import type { RequestQuota } from '../quotas/client-quotas.ts'
 import type { RecentlyFencedBrokers } from '../metadata/recently-fenced.ts'
+import type { SchemaValidator } from '../schema-validation/schema-validator.ts'
 import type { ShareLeader } from '../share/share-leader.ts'
 import type { ShareState } from '../share-state/share-state.ts'
 import type { Transactions } from '../transactions/transactions.ts'
@@ -110,6 +111,8 @@ export interface BrokerServices extends AdminServices {
   readonly consumerSessions: ConsumerSessions
   /** Preserves the order of batches that arrive just before this broker becomes the leader. */
   readonly earlyBatches: EarlyBatches
+  /** Loads schema ID validation on the first call. */
+  readonly schemaValidator: () => SchemaValidator
   readonly recentlyFenced: RecentlyFencedBrokers
   readonly topicCreator: TopicAutoCreator
   readonly producerIds: ProducerIds

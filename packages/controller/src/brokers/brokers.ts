@@ -35,6 +35,7 @@ import {
   electAfterUnfence,
   removeFromLeaderAndIsr,
 } from '../partitions/partition-changes.ts'
+import { olderBrokerProblem } from '../configs/schema-validation.ts'
 
 type Registration = ControllerRequests['registerBroker']
 type Heartbeat = ControllerRequests['heartbeat']
@@ -67,6 +68,9 @@ export function checkRegistration(
   if (existing?.incarnationId === incarnationId) {
     return { ...success, brokerEpoch: existing.epoch }
   }
+  // Brokers report their settings from 0.8.0 on.
+  const problem = request.settings ? null : olderBrokerProblem(cluster.image)
+  if (problem !== null) return registrationError(problem)
   const isDuplicate = existing !== undefined && !hasSameLogDirs(existing, request.logDirs)
   // Only the expiry check ends a session, because its heartbeats may be queued behind this request.
   if (isDuplicate && sessions.hasContacted(brokerId, existing.epoch)) {

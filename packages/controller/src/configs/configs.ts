@@ -41,6 +41,7 @@ import {
 } from '../cluster.ts'
 import { deadLetterUpgradeFor } from './dead-letter-feature.ts'
 import { checkGroup, checkGroupConfigs, GroupConfigBudget } from './group-configs.ts'
+import { checkSchemaValidation } from './schema-validation.ts'
 import {
   changePartition,
   electionsFor,
@@ -76,6 +77,8 @@ export function checkTopicConfigs(
     if (!parsed.ok) return failure('INVALID_CONFIG', parsed.error)
   }
   const values = new Map(configs.map(({ name, value }) => [name, value ?? '']))
+  const validation = checkSchemaValidation(cluster.image, topicName, values)
+  if (isFailure(validation)) return validation
   const outcome = checkCrossConfigConstraints(cluster, values)
   const isTiered = enablesTiering(values) || isTieredTopic(cluster.image, topicName)
   return isTiered && !isFailure(outcome) ? checkTieredTopic(cluster, topicName, values) : outcome

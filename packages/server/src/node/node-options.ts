@@ -1,4 +1,4 @@
-import type { CheckStores, SyncMarker } from '@trimaran/broker'
+import type { CheckStores, SchemaRegistryPort, SyncMarker } from '@trimaran/broker'
 import type {
   Clock,
   ClusterError,
@@ -134,6 +134,8 @@ export interface ClusterNodeOptions {
   readonly journal?: Journal | undefined
   /** Validates dynamic key store and trust store configs. Present only if a listener uses TLS. */
   readonly checkStores?: CheckStores | undefined
+  /** Serves schema ID validation. Returns null if the node has no schema registry. */
+  readonly schemaRegistry?: (() => SchemaRegistryPort | null) | undefined
   /** The port of the node's console, so that other nodes' consoles can link to it. */
   readonly consolePort?: () => number | null
   /** Returns the unmet readiness conditions. */

@@ -9,7 +9,7 @@ import type { ClusterNodeOptions } from './node-options.ts'
 /** The dependencies that a node injects into its components. */
 export type NodePorts = Pick<
   ClusterNodeOptions,
-  'clock' | 'random' | 'logEvent' | 'logLevels' | 'checkStores'
+  'clock' | 'random' | 'logEvent' | 'logLevels' | 'checkStores' | 'schemaRegistry'
 > & {
   readonly hashing: Hashing
   readonly threads: Threads
@@ -20,7 +20,7 @@ export type NodePorts = Pick<
 }
 
 export function createNodePorts(
-  { config, random, threads, checkStores, logLevels }: ClusterNodeOptions,
+  { config, random, threads, checkStores, schemaRegistry, logLevels }: ClusterNodeOptions,
   failStop: FailStop,
   journal: Journal,
   inspection: Inspection,
@@ -36,6 +36,7 @@ export function createNodePorts(
     emit,
     readEvents: query => journal.read(query),
     checkStores,
+    schemaRegistry,
     aclIndexer: createAclIndexer(config.properties),
     inspection,
   }

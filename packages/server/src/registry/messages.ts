@@ -2,6 +2,7 @@
 import type { LogEvent } from '@trimaran/common'
 import type { ConsoleConfig } from '@trimaran/config/console-config'
 import type { Account, Login } from '@trimaran/console/environment'
+import type { SchemaQuery, SchemaVerdicts } from '@trimaran/protocol/schema-references'
 import type { RegistryRequest, RegistryResponse } from '@trimaran/registry/exchange'
 import type { Ping, Reply } from '@trimaran/runtime/threads/supervised-worker'
 import type { DialMessage } from '../in-process/dial.ts'
@@ -36,6 +37,7 @@ export type Call =
   | { readonly kind: 'request'; readonly request: RegistryRequest }
   | { readonly kind: 'clear' }
   | { readonly kind: 'status' }
+  | { readonly kind: 'checkSchemas'; readonly queries: readonly SchemaQuery[] }
   | LoginCall
 
 /** The result of each kind of call. Any call can also fail with an error response. */
@@ -45,6 +47,7 @@ export type Result<Kind extends Call['kind'] = Call['kind']> =
       request: EncodedResponse
       clear: null
       status: { exceedsMemory: boolean }
+      checkSchemas: { verdicts: SchemaVerdicts }
       login: VerifiedLogin | null
     }[Kind]
 

@@ -1,11 +1,13 @@
 /** Binds the schema registry's port. Everything else is loaded when it is first needed. */
 import type { IncomingMessage, Server, ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
+import type { SchemaRegistryPort } from '@trimaran/broker'
 import { type LogEvent, unexpectedErrorFields } from '@trimaran/common'
 import type { MetricsRegistry } from '@trimaran/common/metrics'
 import { registryAddresses, registryListenerName } from '@trimaran/config/registry-listener'
 import type { ServerConfig } from '@trimaran/config/server-config'
 import { tiersWithUnloadedSchemas } from '@trimaran/metadata'
+import type { SchemaQuery, SchemaVerdicts } from '@trimaran/protocol/schema-references'
 import type { RegistryRequest, RegistryResponse } from '@trimaran/registry/exchange'
 import { resolveBindHosts } from '@trimaran/runtime/addresses'
 import type { AllowedHosts } from '@trimaran/security/origin-checks'
@@ -40,7 +42,7 @@ const serverOptions = {
 const socketTimeoutMs = 90_000
 const monitorIntervalMs = 5000
 
-export interface NodeRegistry {
+export interface NodeRegistry extends SchemaRegistryPort {
   /** The bound port of the first address. */
   readonly port: number
   /** Receives the broker's dynamic configs; null without TLS. */
@@ -179,6 +181,17 @@ class RegistryServer implements NodeRegistry {
     return this.#load()
       .then(({ service }) => service.request(identity, request))
       .catch((error: unknown) => this.#onError(error))
+  }
+
+  get invalidationCount(): number {
+    return this.#handler?.service.invalidationCount ?? 0
+  }
+
+  async checkSchemas(queries: readonly SchemaQuery[]): Promise<SchemaVerdicts> {
+    const result = await this.#load()
+      .then(({ service }) => service.thread.call({ kind: 'checkSchemas', queries }))
+      .catch((error: unknown) => this.#onError(error))
+    return 'verdicts' in result ? result.verdicts : queries.map(() => null)
   }
 
   async clear(): Promise<void> {

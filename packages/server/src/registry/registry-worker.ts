@@ -99,6 +99,7 @@ async function execute(call: Call): Promise<Result> {
     if (call.kind === 'request') return encode(await registry.handle(call.request))
     if (call.kind === 'login') return await logIn(call)
     if (call.kind === 'status') return { exceedsMemory: registry.exceedsMemory }
+    if (call.kind === 'checkSchemas') return { verdicts: await registry.checkSchemas(call.queries) }
     await registry.clear()
     return null
   } catch (err) {

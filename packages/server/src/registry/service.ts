@@ -74,6 +74,8 @@ function createThread(context: RegistryContext, onInvalidate: () => void): Regis
 
 export class RegistryService {
   readonly thread: RegistryThread
+  /** How often a schema may have been removed, for caches outside this class. */
+  invalidationCount = 0
   readonly #context: RegistryContext
   readonly #cache: ResponseCache
   readonly #logger: RateLimitedLogger
@@ -82,7 +84,10 @@ export class RegistryService {
     this.#context = context
     this.#cache = new ResponseCache(context.config.memory.workerBytes.registry)
     this.#logger = new RateLimitedLogger(context.logEvent, () => performance.now())
-    this.thread = createThread(context, () => this.#cache.clear())
+    this.thread = createThread(context, () => {
+      this.#cache.clear()
+      this.invalidationCount++
+    })
   }
 
   /**
