@@ -13,12 +13,14 @@ import {
   patternTypes,
   resourceTypes,
 } from '@trimaran/protocol'
+import { findAclMistake } from '@trimaran/protocol/acl-mistakes'
 import { badConfig, type ConfigNotice } from '../notices.ts'
 
 type Codes = Readonly<Record<string, number>>
 
 const key = 'initial.acls'
 const ruleSyntax = 'ALLOW|DENY PRINCIPAL OPERATION,… TYPE:[PREFIXED:]NAME [HOST]'
+const quoteAdvice = 'if this is the exact name, put the whole word in double quotes'
 
 /** Rules are separated by semicolons or newlines. A rule yields one ACL per operation. */
 export const parseInitialAcls = (text: string): Acl[] =>
@@ -118,42 +120,16 @@ function parseRule(rule: readonly string[], notices: ConfigNotice[]): Acl[] {
     const problem = aclProblem(acl)
     return problem === null ? acl : reject(problem)
   })
-  const problem =
-    principalMismatch(principal, isQuoted(rule[1])) ??
-    resourceMismatch(common, isQuoted(rule[3])) ??
-    (/^[0.:]+$/.test(host) ? 'no client has this address; write * for all hosts' : null)
+  const problem = findAclMistake(common, {
+    isPrincipalExact: isQuoted(rule[1]),
+    isNameExact: isQuoted(rule[3]),
+    exactPrincipalAdvice: quoteAdvice,
+    exactNameAdvice: quoteAdvice,
+    resourceAdvice: 'a rule names one resource: TYPE:NAME, TYPE:PREFIXED:NAME or TYPE:*',
+  })
   if (problem === null) return acls
   if (common.permissionType === aclPermissions.deny) reject(problem)
   const fields = { key, rule: words.join(' '), problem }
   notices.push({ level: 'warn', message: unmatchedAllow, fields })
   return acls
-}
-
-const quoteAdvice = 'if this is the exact name, put the whole word in double quotes'
-const unexpandedVariable = `the name contains an unexpanded variable; ${quoteAdvice}`
-
-/** Returns why the principal does not match the users that it appears to name. */
-function principalMismatch(principal: string, isExact: boolean): string | null {
-  if (!/^User:./s.test(principal))
-    return 'write the principal as User:NAME, which is case-sensitive'
-  const name = principal.slice('User:'.length)
-  if (isExact || name === '*') return null
-  if (name.includes('${')) return unexpandedVariable
-  // Distinguished names contain commas, and those of wildcard certificates an asterisk.
-  const suspicious = name.includes('=') ? /,User:|^["']|\*(?!\.)/i : /[*,]|^["']/
-  return suspicious.test(name) ? `a rule names one user or User:*; ${quoteAdvice}` : null
-}
-
-/** Returns why the pattern does not match the resources that it appears to name. */
-function resourceMismatch(
-  { resourceType, resourceName, patternType }: Omit<Acl, 'operation'>,
-  isExact: boolean,
-): string | null {
-  if (resourceName === '*' && patternType === patternTypes.literal) return null
-  const advice = 'a rule names one resource: TYPE:NAME, TYPE:PREFIXED:NAME or TYPE:*'
-  if (resourceType === resourceTypes.topic)
-    return /^[\w.-]+$/.test(resourceName) ? null : `no topic can have this name; ${advice}`
-  if (!isExact && resourceName.includes('${')) return unexpandedVariable
-  const isSuspicious = /[*,]|^["']|^(?:prefix|match|any):/i.test(resourceName)
-  return isSuspicious && !isExact ? `${advice}; ${quoteAdvice}` : null
 }
