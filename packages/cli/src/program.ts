@@ -5,6 +5,7 @@ import { cluster } from './program/cluster.ts'
 import { consoleCommand } from './program/console.ts'
 import { contexts } from './program/contexts.ts'
 import { consume, produce } from './program/data.ts'
+import { apply, diff, exportCommand } from './program/declarative.ts'
 import { dumpLog } from './program/dump-log.ts'
 import { emptyProgram, execute } from './program/execute.ts'
 import { type HelpSection, topLevelHelp } from './program/top-level-help.ts'
@@ -43,6 +44,7 @@ const sections: readonly HelpSection[] = [
     commands: [brokers, configs, quorum, elect, rebalance, reassign, logDirs, tier],
   },
   { heading: 'Secure', commands: [security, acls, users, quotas] },
+  { heading: 'Manage as a file', commands: [exportCommand, diff, apply] },
   {
     heading: 'Diagnose and recover',
     commands: [why, verify, dumpLog, strays, restore],

@@ -14,7 +14,10 @@ import { describeUsers, type ScramUser } from '../security/users.ts'
 export interface UserCredentials {
   readonly name: string
   /** Iteration counts are compared only if both sides have one. */
-  readonly credentials: readonly { readonly mechanism: string; readonly iterations?: number }[]
+  readonly credentials: readonly {
+    readonly mechanism: string
+    readonly iterations?: number | undefined
+  }[]
   /** Passwords cannot be read, so the caller says if a stored one must be replaced. */
   readonly resetsPassword?: boolean
 }

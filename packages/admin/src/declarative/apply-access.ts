@@ -32,6 +32,8 @@ export interface ApplyOptions<Change> {
   /** Required if the changes add or replace credentials. */
   readonly passwordOf?: (user: string) => string
   readonly onApplied?: (change: Change) => void
+  /** The failures of an earlier part of the same plan. */
+  readonly earlierFailures?: readonly Failure<Change>[]
 }
 
 /** The controller accepts at most 10,000 records per request. */
@@ -154,6 +156,7 @@ export async function applyAccess(
 ): Promise<Failure<AccessChange>[]> {
   const failures: Failure<AccessChange>[] = []
   const dependencies = new Dependencies()
+  for (const { change } of options.earlierFailures ?? []) dependencies.recordFailure(change)
   for (const request of splitIntoRequests(changes)) {
     const { blocked = [], ready = [] } = Object.groupBy(request, change =>
       dependencies.isBlocked(change) ? 'blocked' : 'ready',

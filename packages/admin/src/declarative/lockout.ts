@@ -64,6 +64,14 @@ async function provesSuperUser(client: ClusterClient, acls: readonly Acl[], prin
   return errorCode === errorCodes.NONE || errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION
 }
 
+/** Returns null unless the client authenticates with a user name and a password. */
+export function loginOf({ security }: ClusterClient) {
+  const sasl = security?.sasl
+  return sasl !== undefined && 'username' in sasl && sasl.isDelegationToken !== true
+    ? { user: sasl.username, mechanism: sasl.mechanism, password: sasl.password }
+    : null
+}
+
 /** `acls` are all ACLs of the cluster. `statedPrincipal` is used if the login does not show it. */
 export async function readCaller(
   client: ClusterClient,
@@ -71,10 +79,7 @@ export async function readCaller(
   statedPrincipal?: string,
 ): Promise<Caller> {
   const { sasl, tls } = client.security ?? {}
-  const login =
-    sasl !== undefined && 'username' in sasl && sasl.isDelegationToken !== true
-      ? { user: sasl.username, mechanism: sasl.mechanism }
-      : null
+  const login = loginOf(client)
   const isAnonymous = sasl === undefined && (tls?.context.cert ?? tls?.context.pfx) === undefined
   const user = login?.user ?? (isAnonymous ? 'ANONYMOUS' : null)
   const principal = user === null ? (statedPrincipal ?? null) : userPrincipal(user)
@@ -87,7 +92,7 @@ export async function readCaller(
     isHidden && principal !== null && (await provesSuperUser(client, acls, principal))
   return {
     principal,
-    login,
+    login: login && { user: login.user, mechanism: login.mechanism },
     clusterOperations: clusterOperations.filter(
       operation => (response.clusterAuthorizedOperations & (1 << operation)) !== 0,
     ),

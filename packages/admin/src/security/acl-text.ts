@@ -44,9 +44,13 @@ export function parseOperation(operationText: string): number {
   )
 }
 
-/**
- * If `allowsPrefixes` is set, a trailing `*` marks a prefix. `*` alone always matches every name.
- */
+/** A trailing `*` marks a prefix. `*` alone is the literal name that matches every resource. */
+export const parsePattern = (resourceType: number, name: string): AclResource =>
+  name.length > 1 && name.endsWith('*')
+    ? { resourceType, resourceName: name.slice(0, -1), patternType: patternTypes.prefixed }
+    : { resourceType, resourceName: name, patternType: patternTypes.literal }
+
+/** Unless `allowsPrefixes` is set, a trailing `*` is part of the name. */
 export function parseAclResources(
   options: ResourceOptions,
   allowsPrefixes: boolean,
@@ -56,8 +60,8 @@ export function parseAclResources(
     names[type].map(name => {
       const resourceType = resourceTypes[type]
       if (name === '') throw new UsageError(`--${codeName(resourceTypes, resourceType)} is empty.`)
-      return allowsPrefixes && name.length > 1 && name.endsWith('*')
-        ? { resourceType, resourceName: name.slice(0, -1), patternType: patternTypes.prefixed }
+      return allowsPrefixes
+        ? parsePattern(resourceType, name)
         : { resourceType, resourceName: name, patternType: patternTypes.literal }
     }),
   )

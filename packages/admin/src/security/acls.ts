@@ -24,12 +24,15 @@ export type AclResource = Pick<Acl, 'resourceType' | 'resourceName' | 'patternTy
 
 const normalizeName = (name: string): string => name.replaceAll(/[-_\s]/g, '').toLowerCase()
 
+let operationsByName: ReadonlyMap<string, number> | undefined
+
 /** Accepts `DescribeConfigs`, `describe-configs` and `DESCRIBE_CONFIGS`. */
 export function operationByName(name: string): number | undefined {
-  const found = Object.entries(aclOperations).find(
-    ([key]) => normalizeName(key) === normalizeName(name),
+  operationsByName ??= new Map(
+    Object.entries(aclOperations).map(([key, code]) => [normalizeName(key), code]),
   )
-  return found?.[1] === aclOperations.any ? undefined : found?.[1]
+  const code = operationsByName.get(normalizeName(name))
+  return code === aclOperations.any ? undefined : code
 }
 
 const wireFilter = (filter: AclFilter) => ({

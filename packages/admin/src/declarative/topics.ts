@@ -1,0 +1,365 @@
+/** Reads topics with their configs, and plans and applies the changes to them. */
+import type { ClusterClient, TopicMetadata } from '@trimaran/client'
+import { deleteTopics } from '@trimaran/client/delete-topics'
+import { printable } from '@trimaran/common/printable'
+import { errorCodes } from '@trimaran/protocol'
+import { requireSuccess, type ItemStatus } from '../client.ts'
+import {
+  alterConfigsPerResource,
+  brokerResource,
+  configSources,
+  describeConfigs,
+  topicResource,
+} from '../configs.ts'
+import { splitIntoChunks } from '../request-round.ts'
+import { createPartitions, createTopics } from '../topics.ts'
+import { failureOf, type Failure } from './apply-access.ts'
+
+export interface DesiredTopic {
+  readonly name: string
+  readonly partitions?: number | undefined
+  readonly replicationFactor?: number | undefined
+  readonly configs: readonly (readonly [key: string, value: string])[]
+}
+
+interface Override {
+  /** Null if the cluster hides it. */
+  readonly value: string | null
+  readonly configType: number
+}
+
+export interface ActualTopic {
+  readonly name: string
+  readonly partitions: number
+  readonly replicationFactor: number
+  /** The configs that are set on the topic itself. */
+  readonly overrides: ReadonlyMap<string, Override>
+}
+
+interface ConfigDifference {
+  readonly key: string
+  /** Null restores the default. */
+  readonly value: string | null
+  readonly previous: string | null
+}
+
+export type TopicChange = { readonly topic: string } & (
+  | ({ readonly kind: 'createTopic' } & Omit<DesiredTopic, 'name'>)
+  | { readonly kind: 'addPartitions'; readonly partitions: number; readonly previous: number }
+  | { readonly kind: 'alterConfigs'; readonly configs: readonly ConfigDifference[] }
+  | { readonly kind: 'deleteTopic'; readonly partitions: number }
+)
+
+/** A difference that no change can remove. */
+export interface TopicConflict {
+  readonly topic: string
+  readonly key: 'partitions' | 'replicationFactor' | 'config'
+  readonly message: string
+}
+
+export interface RemovableTopics {
+  readonly topic?: (name: string) => boolean
+  readonly config?: (topic: string, key: string) => boolean
+}
+
+/** A topic has about 40 configs, so a response has about a megabyte. */
+const topicsPerRequest = 500
+/** Half of the controller's limit of 10,000 records per request. */
+const recordsPerRequest = 5000
+
+/** Reassignments set and remove these configs. */
+export const isThrottle = (key: string): boolean => key.endsWith('.replication.throttled.replicas')
+
+const isMissing = ({ errorCode }: ItemStatus): boolean =>
+  errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION
+
+/** Returns those of the topics that exist. Throws if the caller may not describe one. */
+export async function findTopics(
+  client: ClusterClient,
+  names: readonly string[],
+): Promise<TopicMetadata[]> {
+  const found: TopicMetadata[] = []
+  for (const chunk of splitIntoChunks(names, topicsPerRequest))
+    found.push(...(await client.metadata(chunk)).topics.filter(each => !isMissing(each)))
+  for (const topic of found) requireSuccess(topic)
+  return found
+}
+
+/** Omits topics that were deleted meanwhile. Throws if the caller may not read the configs. */
+async function* describeOverrides(
+  client: ClusterClient,
+  names: readonly string[],
+  includeSynonyms = false,
+) {
+  for (const chunk of splitIntoChunks(names, topicsPerRequest))
+    for (const result of await describeConfigs(client, chunk.map(topicResource), {
+      includeSynonyms,
+    })) {
+      if (isMissing(result)) continue
+      requireSuccess(result)
+      const overrides = result.configs.filter(each => each.configSource === configSources.topic)
+      yield [result.resourceName, overrides] as const
+    }
+}
+
+export async function readTopics(
+  client: ClusterClient,
+  topics: readonly TopicMetadata[],
+): Promise<ActualTopic[]> {
+  const partitionsOf = new Map(topics.map(({ name, partitions }) => [name ?? '', partitions]))
+  const found: ActualTopic[] = []
+  for await (const [name, overrides] of describeOverrides(client, [...partitionsOf.keys()])) {
+    const partitions = partitionsOf.get(name) ?? []
+    found.push({
+      name,
+      partitions: partitions.length,
+      // A partition has extra replicas during a reassignment, so use the minimum.
+      replicationFactor: partitions.reduce(
+        (least, each) => Math.min(least, each.replicaNodes.length),
+        Infinity,
+      ),
+      overrides: new Map(
+        overrides.map(({ name: key, value, isSensitive, configType }) => [
+          key,
+          { value: isSensitive ? null : value, configType },
+        ]),
+      ),
+    })
+  }
+  return found
+}
+
+/** The ConfigType values of DescribeConfigs. */
+const configTypes = { boolean: 1, int: 3, short: 4, long: 5, double: 6, list: 7 }
+
+/** A broker reports a value in its own spelling: 0.50 becomes 0.5, and "a, b" becomes "a,b". */
+function normalize(value: string, configType: number): string {
+  const text = value.trim()
+  switch (configType) {
+    case configTypes.boolean:
+      return text.toLowerCase()
+    case configTypes.int:
+    case configTypes.short:
+    case configTypes.long:
+      return /^[+-]?\d+$/.test(text) ? String(BigInt(text)) : text
+    case configTypes.double:
+      return text === '' ? text : String(Number(text))
+    case configTypes.list:
+      return [...new Set(text.split(/\s*,\s*/))].join(',')
+    default:
+      return text
+  }
+}
+
+const hasValue = ({ value, configType }: Override, wanted: string): boolean =>
+  value !== null && normalize(value, configType) === normalize(wanted, configType)
+
+/** These broker configs apply if the one in milliseconds is not set, but are not its synonyms. */
+const defaultsInOtherUnits = [
+  ['retention.ms', 'log.retention.minutes', 60_000],
+  ['retention.ms', 'log.retention.hours', 3_600_000],
+  ['segment.ms', 'log.roll.hours', 3_600_000],
+  ['segment.jitter.ms', 'log.roll.jitter.hours', 3_600_000],
+] as const
+
+/** Returns nothing if the caller may not read broker configs. The overrides then count as drift. */
+async function readDefaultsInOtherUnits(client: ClusterClient): Promise<Map<string, string>> {
+  const nodeId = (await client.metadata([])).brokers[0]?.nodeId ?? 0
+  const keys = defaultsInOtherUnits.map(([, brokerKey]) => brokerKey)
+  const [result] = await describeConfigs(
+    await client.broker(nodeId),
+    [brokerResource(String(nodeId))],
+    { keys },
+  )
+  const defaults = new Map<string, string>()
+  for (const [key, brokerKey, unitMs] of defaultsInOtherUnits) {
+    const value = result?.configs.find(({ name }) => name === brokerKey)?.value ?? null
+    if (value !== null && !defaults.has(key))
+      defaults.set(key, String(Math.max(-1, Number(value) * unitMs)))
+  }
+  return defaults
+}
+
+/** On Trimaran, setting these has an effect even if the value is the reported default. */
+const isNeverRedundant = (key: string): boolean =>
+  key === 'min.insync.replicas' || key.startsWith('flush.')
+
+/** Returns, by topic, the keys whose override equals the value that the topic would inherit. */
+export async function findRedundantOverrides(
+  client: ClusterClient,
+  names: readonly string[],
+): Promise<Map<string, string[]>> {
+  const defaults = await readDefaultsInOtherUnits(client)
+  const found = new Map<string, string[]>()
+  for await (const [topic, overrides] of describeOverrides(client, names, true)) {
+    const redundant = overrides.filter(override => {
+      // Synonyms are listed in the order of their precedence.
+      const synonym = override.synonyms.find(({ source }) => source !== configSources.topic)
+      const inherited = synonym?.value ?? defaults.get(override.name)
+      return (
+        inherited !== undefined && !isNeverRedundant(override.name) && hasValue(override, inherited)
+      )
+    })
+    found.set(
+      topic,
+      redundant.map(each => each.name),
+    )
+  }
+  return found
+}
+
+function* findConflicts(desired: DesiredTopic, actual: ActualTopic): Generator<TopicConflict> {
+  const { name: topic, partitions = actual.partitions, replicationFactor } = desired
+  if (replicationFactor !== undefined && replicationFactor !== actual.replicationFactor) {
+    const message = `it has ${actual.replicationFactor} replicas, not ${replicationFactor}. Change the replication factor with trimaran reassign first, or omit replicationFactor.`
+    yield { topic, key: 'replicationFactor', message }
+  }
+  if (partitions < actual.partitions) {
+    const message = `it has ${actual.partitions} partitions and cannot be reduced to ${partitions}.`
+    yield { topic, key: 'partitions', message }
+  }
+  for (const [key] of desired.configs)
+    if (actual.overrides.get(key)?.value === null) {
+      const message = `the cluster hides the value of ${key}, so it cannot be compared. Remove it from the file.`
+      yield { topic, key: 'config', message }
+    }
+}
+
+function compareConfigs(
+  { name, configs }: DesiredTopic,
+  { overrides }: ActualTopic,
+  removable: RemovableTopics,
+): ConfigDifference[] {
+  const differences: ConfigDifference[] = []
+  for (const [key, value] of configs) {
+    const override = overrides.get(key)
+    if (override === undefined || (override.value !== null && !hasValue(override, value)))
+      differences.push({ key, value, previous: override?.value ?? null })
+  }
+  // An export omits hidden values, so their absence from a file means nothing.
+  for (const [key, { value: previous }] of overrides)
+    if (
+      previous !== null &&
+      !configs.some(([each]) => each === key) &&
+      removable.config?.(name, key)
+    )
+      differences.push({ key, value: null, previous })
+  return differences
+}
+
+export function planTopics(
+  desired: readonly DesiredTopic[],
+  actual: readonly ActualTopic[],
+  removable: RemovableTopics = {},
+): { changes: TopicChange[]; conflicts: TopicConflict[] } {
+  const unlisted = new Map(actual.map(each => [each.name, each]))
+  const [changes, conflicts]: [TopicChange[], TopicConflict[]] = [[], []]
+  for (const each of desired) {
+    const { name: topic, ...settings } = each
+    const found = unlisted.get(topic)
+    if (found === undefined) {
+      changes.push({ kind: 'createTopic', topic, ...settings })
+      continue
+    }
+    unlisted.delete(topic)
+    conflicts.push(...findConflicts(each, found))
+    const { partitions = 0 } = each
+    if (partitions > found.partitions)
+      changes.push({ kind: 'addPartitions', topic, partitions, previous: found.partitions })
+    const configs = compareConfigs(each, found, removable)
+    if (configs.length > 0) changes.push({ kind: 'alterConfigs', topic, configs })
+  }
+  for (const { name: topic, partitions } of unlisted.values())
+    if (removable.topic?.(topic)) changes.push({ kind: 'deleteTopic', topic, partitions })
+  return { changes, conflicts }
+}
+
+function changeText(change: TopicChange): string {
+  const topic = `topic ${change.topic}`
+  if (change.kind === 'deleteTopic') return `delete ${topic} and all of its records`
+  if (change.kind === 'addPartitions')
+    return `set the partitions of ${topic} to ${change.partitions} (was ${change.previous})`
+  if (change.kind === 'alterConfigs') {
+    const texts = change.configs.map(
+      ({ key, value, previous }) => `${key}=${value ?? '(default)'} (was ${previous ?? 'not set'})`,
+    )
+    return `configure ${topic}: ${texts.join(', ')}`
+  }
+  const { partitions, replicationFactor, configs } = change
+  const settings = [...Object.entries({ partitions, replicationFactor }), ...configs]
+    .filter(([, value]) => value !== undefined)
+    .map(entry => entry.join('='))
+  return `create ${topic}${settings.length === 0 ? '' : `: ${settings.join(', ')}`}`
+}
+
+export const describeTopicChange = (change: TopicChange): string => printable(changeText(change))
+
+/** Groups changes of one kind into requests that the controller accepts. */
+function* splitIntoRequests(changes: readonly TopicChange[]): Generator<TopicChange[]> {
+  for (const sameKind of Map.groupBy(changes, change => change.kind).values()) {
+    let [request, records]: [TopicChange[], number] = [[], 0]
+    for (const change of sameKind) {
+      // The default partition count is not known, and rarely higher than this.
+      const partitions = change.kind === 'alterConfigs' ? 0 : (change.partitions ?? 50)
+      const count = 1 + partitions + ('configs' in change ? change.configs.length : 0)
+      if (request.length > 0 && records + count > recordsPerRequest) {
+        yield request
+        ;[request, records] = [[], 0]
+      }
+      request.push(change)
+      records += count
+    }
+    yield request
+  }
+}
+
+async function send(
+  client: ClusterClient,
+  changes: readonly TopicChange[],
+  options: { readonly validateOnly: boolean },
+): Promise<readonly ItemStatus[]> {
+  const created = changes.filter(change => change.kind === 'createTopic')
+  if (created.length > 0)
+    return createTopics(
+      client,
+      created.map(each => ({ ...each, name: each.topic })),
+      options,
+    )
+  const grown = changes
+    .filter(change => change.kind === 'addPartitions')
+    .map(({ topic: name, partitions: count }) => ({ name, count, assignments: null }))
+  if (grown.length > 0) return createPartitions(client, grown, options)
+  const altered = changes
+    .filter(change => change.kind === 'alterConfigs')
+    .map(
+      ({ topic, configs }) =>
+        [topicResource(topic), configs.map(({ key, value }) => [key, value] as const)] as const,
+    )
+  if (altered.length > 0) return alterConfigsPerResource(client, altered, options)
+  const names = changes.map(change => change.topic)
+  // DeleteTopics has no validation mode.
+  if (options.validateOnly) return names.map(name => ({ name, errorCode: errorCodes.NONE }))
+  return deleteTopics(client, names)
+}
+
+/** Applies every change that the cluster accepts, and returns the others. */
+export async function applyTopics(
+  client: ClusterClient,
+  changes: readonly TopicChange[],
+  {
+    validateOnly = false,
+    onApplied,
+  }: { validateOnly?: boolean; onApplied?: (change: TopicChange) => void } = {},
+): Promise<Failure<TopicChange>[]> {
+  const failures: Failure<TopicChange>[] = []
+  for (const request of splitIntoRequests(changes)) {
+    const statuses = await send(client, request, { validateOnly })
+    const byName = new Map(statuses.map(each => [each.name ?? each.resourceName, each]))
+    for (const change of request) {
+      const failure = failureOf(change, byName.get(change.topic))
+      if (failure === null) onApplied?.(change)
+      else failures.push(failure)
+    }
+  }
+  return failures
+}
