@@ -78,16 +78,13 @@ export async function provision(
 
   const problems = await withRetries(() =>
     withAdminClient(release, admin, async client => {
-      if (usesSasl(release.protocol)) {
-        await reconcileAccess(client, release, removed)
-        const existing = new Set((await describeUsers(client)).map(({ name }) => name))
-        for (const credentials of users) {
-          const isSet =
-            existing.has(credentials.username ?? '') &&
-            (await areCredentialsAccepted(release, credentials))
-          if (!isSet) await setPassword(client, credentials)
-        }
-      }
+      if (usesSasl(release.protocol))
+        await reconcileAccess(
+          client,
+          release,
+          await checkPasswords(client, release, users),
+          removed,
+        )
       await waitForBrokers(client, release)
       return reconcileTopics(client, release, removed)
     }),
@@ -106,6 +103,23 @@ export async function provision(
       `These Helm values could not be applied (all others were):\n${problems.join('\n')}`,
     )
   printLine('The cluster matches the Helm values.')
+}
+
+/** A stored password cannot be read, so this logs in to find out if it is still the right one. */
+async function checkPasswords(
+  client: ClusterClient,
+  release: ReleaseValues,
+  logins: readonly Login[],
+) {
+  const existing = new Set((await describeUsers(client)).map(({ name }) => name))
+  const credentials = [{ mechanism: defaultAuthentication.mechanism }]
+  const users = []
+  for (const login of logins) {
+    const { username: name = '', password = '' } = login
+    const resetsPassword = existing.has(name) && !(await areCredentialsAccepted(release, login))
+    users.push({ name, password, credentials, resetsPassword })
+  }
+  return users
 }
 
 async function setPassword(client: ClusterClient, { username = '', password = '' }: Login) {

@@ -1,30 +1,13 @@
 /** The input and the persistent state of the Helm chart's hooks. */
 import { gunzipSync, gzipSync } from 'node:zlib'
+import type { TopicEntry, UserEntry } from '@trimaran/admin/declarative/desired-state'
 import type { Login } from '@trimaran/local-cluster/secure/credentials'
 import type { Acl } from '@trimaran/protocol'
 import type { NamespaceClient } from './kubernetes.ts'
 
-type OneOrMore = string | readonly string[]
-
-export interface DesiredAcl {
-  readonly allow?: OneOrMore
-  readonly deny?: OneOrMore
-  readonly topic?: OneOrMore
-  readonly group?: OneOrMore
-  readonly transactionalId?: OneOrMore
-  readonly cluster?: boolean
-}
-
-export interface DesiredUser {
-  readonly acls?: readonly DesiredAcl[]
-  readonly quotas?: Readonly<Record<string, number>>
+/** A user of a cluster file, whose password comes from a Kubernetes secret. */
+export interface DesiredUser extends Pick<UserEntry, 'acls' | 'quotas'> {
   readonly passwordSecret?: { readonly name: string; readonly key?: string }
-}
-
-export interface DesiredTopic {
-  readonly partitions?: number
-  readonly replicationFactor?: number
-  readonly config?: Readonly<Record<string, string | number | boolean | null>>
 }
 
 /** The release parameters that the hooks compare across upgrades. */
@@ -60,7 +43,7 @@ export interface ReleaseValues extends ReleaseParameters {
    */
   readonly ownCertificateHosts: readonly string[] | null
   readonly users: Readonly<Record<string, DesiredUser>>
-  readonly topics: Readonly<Record<string, DesiredTopic>>
+  readonly topics: Readonly<Record<string, TopicEntry>>
 }
 
 /**
