@@ -105,6 +105,7 @@ describe('the lockout check', () => {
       ['allow bob describe cluster'],
     ],
     ['a state between two requests', open, ['allow ops all cluster', 'deny bob all cluster'], []],
+    ['its rule, if it has stated the wrong principal', { principal: 'User:typo' }, [own], []],
     ['a rule that may be its own', { principal: null }, [own, 'allow bob alter cluster'], [own]],
   ])('rejects %s', (_, caller, before, after) => {
     expect(check(caller, before, after)).toContain('would lose the permission')

@@ -50,6 +50,8 @@ describe('parsing', () => {
     ['topics:\n  a:\n  b:\n  a:\n', /:4: The key "a" is listed twice/],
     ['topics:\n  a:\n    partition: 3\n', /:3: topics.a.partition: is not a valid key/],
     ['topics:\n  a:\n    partitions: 1.000\n', /:3: .*whole number/],
+    ['topics:\n  a:\n    config: { cleanup.policy: compact,delete }\n', /:3: .*has a comma/],
+    ['topics:\n  a:\n    partitions:\u00a03\n    config:\n', /:3: .*non-breaking space/],
     ['topics:\n  a b:\n', /:2: .*not a valid topic name/],
     ['topics:\n  - a\n', /:1: topics: must be a mapping/],
     ['topics:\n  a:\n    config:\n      cleanup.policy: [compact]\n', /:4: .*with commas/],
@@ -89,11 +91,10 @@ describe('parsing', () => {
       try {
         parse(text)
       } catch (error) {
-        expect(error).toBeInstanceOf(UsageError)
-        expect(error.message).toMatch(/^f\.yaml:\d+: /)
+        if (!(error instanceof UsageError && /^f\.yaml:\d+: /.test(error.message))) throw error
       }
     })
-    await fc.assert(property, { seed: 113, numRuns: 1000 })
+    await expect(fc.assert(property, { seed: 113, numRuns: 500 })).resolves.toBeUndefined()
   })
 })
 

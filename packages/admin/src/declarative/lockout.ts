@@ -72,7 +72,7 @@ export function loginOf({ security }: ClusterClient) {
     : null
 }
 
-/** `acls` are all ACLs of the cluster. `statedPrincipal` is used if the login does not show it. */
+/** `acls` are all ACLs of the cluster. `statedPrincipal` replaces the name of the login. */
 export async function readCaller(
   client: ClusterClient,
   acls: readonly Acl[],
@@ -82,7 +82,7 @@ export async function readCaller(
   const login = loginOf(client)
   const isAnonymous = sasl === undefined && (tls?.context.cert ?? tls?.context.pfx) === undefined
   const user = login?.user ?? (isAnonymous ? 'ANONYMOUS' : null)
-  const principal = user === null ? (statedPrincipal ?? null) : userPrincipal(user)
+  const principal = statedPrincipal ?? (user === null ? null : userPrincipal(user))
   const request = { includeClusterAuthorizedOperations: true }
   const response = await client.request(apis.describeCluster, request)
   requireSuccess(response)
@@ -112,6 +112,80 @@ function statesDuring(acls: readonly Acl[], changes: readonly AccessChange[]): A
   return [all, all.filter(acl => isDeny(acl) || stays(acl)), all.filter(stays)]
 }
 
+type Permission = Omit<AccessRequest, 'principal' | 'host'>
+
+/** One explanation of the caller's present permissions. An empty name matches no specific rule. */
+interface Candidate {
+  readonly principal: string
+  readonly host: string
+  readonly allowsIfNoAclFound: boolean
+}
+
+const mayBeSuperUser = (caller: Caller): boolean =>
+  caller.allowsIfNoAclFound === null && caller.clusterOperations.length === clusterOperations.length
+
+/** `known` has the cluster's ACLs before and after the changes. */
+function findCandidates(caller: Caller, acls: readonly Acl[], known: readonly Acl[]): Candidate[] {
+  const onCluster = known.filter(isOnCluster)
+  const principals =
+    caller.principal === null
+      ? new Set(['', ...onCluster.map(acl => acl.principal)])
+      : [caller.principal]
+  const hosts = new Set(['', ...onCluster.map(acl => acl.host.replace(/^\*$|\/.*/, ''))])
+  const settings = caller.allowsIfNoAclFound === null ? [false, true] : [caller.allowsIfNoAclFound]
+  const candidates = settings.flatMap(allowsIfNoAclFound => {
+    const authorizer = new Authorizer(acls.filter(isOnCluster), { ...caller, allowsIfNoAclFound })
+    return [...principals]
+      .flatMap(principal => [...hosts].map(host => ({ principal, host, allowsIfNoAclFound })))
+      .filter(each =>
+        caller.clusterOperations.every(
+          operation => authorizer.decide({ ...each, ...cluster, operation }).isAllowed,
+        ),
+      )
+  })
+  if (candidates.length > 0 || caller.principal === null || mayBeSuperUser(caller))
+    return candidates
+  // The broker must know the caller by another name.
+  return findCandidates({ ...caller, principal: null }, acls, known)
+}
+
+function neededPermissions(
+  caller: Caller,
+  candidate: Candidate,
+  topics: readonly string[],
+): Permission[] {
+  // With ALTER on the cluster, the caller can regain access to a topic. A mere guess about its
+  // identity or the hidden settings therefore does not reject a plan for the sake of a topic.
+  const isGuess =
+    candidate.principal !== caller.principal ||
+    (candidate.allowsIfNoAclFound && mayBeSuperUser(caller))
+  return [
+    ...[alter, describe, alterConfigs, describeConfigs].map(operation => ({
+      ...cluster,
+      operation,
+    })),
+    ...(isGuess ? [] : topics).flatMap(resourceName =>
+      [describe, describeConfigs].map(operation => ({
+        resourceType: resourceTypes.topic,
+        resourceName,
+        operation,
+      })),
+    ),
+  ]
+}
+
+function describeLoss(caller: Caller, { principal, host }: Candidate, lost: Permission): string {
+  const guess = principal === '' ? 'The caller' : `The caller may be ${principal}, which`
+  const who = principal === caller.principal ? principal : guess
+  const resource =
+    lost.resourceType === resourceTypes.cluster ? 'the cluster' : `topic ${lost.resourceName}`
+  const from = host === '' ? '' : ` when it connects from ${host}`
+  const unless = mayBeSuperUser(caller)
+    ? ', unless it is a super user, which this cluster does not reveal'
+    : ''
+  return `${who} would lose the permission ${formatOperation(lost.operation)} on ${resource}${from}${unless}.`
+}
+
 function findLostPermission(
   caller: Caller,
   acls: readonly Acl[],
@@ -119,57 +193,21 @@ function findLostPermission(
   topics: readonly string[],
 ): string | null {
   const states = statesDuring(acls, changes)
-  const onCluster = states[0]?.filter(isOnCluster) ?? []
-  const principals =
-    caller.principal === null
-      ? new Set(['', ...onCluster.map(acl => acl.principal)])
-      : [caller.principal]
-  const hosts = new Set(['', ...onCluster.map(acl => acl.host.replace(/^\*$|\/.*/, ''))])
-  const identities = [...principals].flatMap(principal =>
-    [...hosts].map(host => ({ principal, host })),
-  )
-  const mayBeSuperUser = caller.clusterOperations.length === clusterOperations.length
-  for (const allowsIfNoAclFound of [false, true]) {
-    if ((caller.allowsIfNoAclFound ?? allowsIfNoAclFound) !== allowsIfNoAclFound) continue
+  const candidates = findCandidates(caller, acls, states[0] ?? [])
+  for (const [allowsIfNoAclFound, group] of Map.groupBy(
+    candidates,
+    each => each.allowsIfNoAclFound,
+  )) {
     const settings = { ...caller, allowsIfNoAclFound }
     const before = new Authorizer(acls, settings)
     const later = states.map(state => new Authorizer(state, settings))
-    // Whoever keeps ALTER on the cluster can regain access to a topic, so a mere guess about the
-    // hidden settings does not reject a plan for that reason.
-    const isGuess = allowsIfNoAclFound && caller.allowsIfNoAclFound === null && mayBeSuperUser
-    const needs: Omit<AccessRequest, 'principal' | 'host'>[] = [
-      ...[alter, describe, alterConfigs, describeConfigs].map(operation => ({
-        ...cluster,
-        operation,
-      })),
-      ...(isGuess || caller.principal === null ? [] : topics).flatMap(resourceName =>
-        [describe, describeConfigs].map(operation => ({
-          resourceType: resourceTypes.topic,
-          resourceName,
-          operation,
-        })),
-      ),
-    ]
-    for (const identity of identities) {
-      const allows = (authorizer: Authorizer, need: (typeof needs)[number]): boolean =>
-        authorizer.decide({ ...identity, ...need }).isAllowed
-      if (!caller.clusterOperations.every(operation => allows(before, { ...cluster, operation })))
-        continue
-      const lost = needs.find(
-        need => allows(before, need) && !later.every(each => allows(each, need)),
-      )
-      if (lost === undefined) continue
-      const resource =
-        lost.resourceType === resourceTypes.cluster ? 'the cluster' : `topic ${lost.resourceName}`
-      const who =
-        caller.principal ??
-        `the caller, whose principal is unknown${identity.principal === '' ? '' : ` and may be ${identity.principal}`},`
-      const from = identity.host === '' ? '' : ` when it connects from ${identity.host}`
-      const unless =
-        caller.allowsIfNoAclFound === null && mayBeSuperUser
-          ? ', unless it is a super user, which this cluster does not reveal'
-          : ''
-      return `${who} would lose the permission ${formatOperation(lost.operation)} on ${resource}${from}${unless}.`
+    for (const candidate of group) {
+      const lost = neededPermissions(caller, candidate, topics).find(permission => {
+        const allows = (each: Authorizer): boolean =>
+          each.decide({ ...candidate, ...permission }).isAllowed
+        return allows(before) && !later.every(allows)
+      })
+      if (lost !== undefined) return describeLoss(caller, candidate, lost)
     }
   }
   return null

@@ -19,6 +19,13 @@ const valuesMax = 5_000_000
 /** The format has six levels. The limit also ends an alias that contains itself. */
 const depthMax = 20
 
+/** Common causes of an error that the parser's message does not reveal. */
+const syntaxHints = [
+  [/\u00a0/, 'Replace the non-breaking space in this line.'],
+  [/^\s*```/, 'Remove the Markdown code fence.'],
+  [/(?:^|[\s[,])\*(?!\w)/, 'Put text that starts with * in quotes.'],
+] as const
+
 /** Keeps numbers such as 007 and 9223372036854775807 as they were written. */
 function toScalar({ value, type, tag }: yaml.Scalar): unknown {
   if (type !== 'PLAIN' || tag !== undefined || typeof value !== 'string') return value
@@ -38,8 +45,10 @@ function toPlainValue(root: unknown, fail: (node: unknown, problem: string) => n
   function convertMapping({ items }: yaml.YAMLMap, depth: number) {
     const [own, merged] = [new Map<string, unknown>(), [] as [string, unknown][]]
     for (const { key, value } of items) {
-      if (!yaml.isScalar<string>(key))
-        return fail(key, "A key must be text. Write * with quotes, as '*'.")
+      if (!yaml.isScalar<string>(key)) return fail(key, 'A key must be text.')
+      // YAML reads { cleanup.policy: compact,delete } as having a key "delete" without a value.
+      if (value === null)
+        fail(key, 'A key has no value. Put a space after ":", and quote text that has a comma.')
       const converted = convert(value, depth)
       if (own.has(key.value)) fail(key, `The key "${key.value}" is listed twice.`)
       if (key.value !== '<<' || key.type !== 'PLAIN') own.set(key.value, converted)
@@ -55,10 +64,7 @@ function toPlainValue(root: unknown, fail: (node: unknown, problem: string) => n
     if (yaml.isAlias(node)) {
       if (!targets.has(node)) targets.set(node, anchors.get(node.source))
       const target = targets.get(node)
-      return convert(
-        target ?? fail(node, 'This alias has no anchor. Quote text that starts with *.'),
-        depth + 1,
-      )
+      return convert(target ?? fail(node, 'This alias has no anchor.'), depth + 1)
     }
     if (!yaml.isNode(node)) return null
     // An alias visits its target again, which must not revive an anchor that was redefined since.
@@ -121,12 +127,13 @@ export function parseClusterFile(fileName: string, text: string): ParsedFile {
   const position = (offset: number): string =>
     `${fileName}:${Math.max(lineCounter.linePos(offset).line, 1)}`
   const fail = (offset: number, problem: string): never => {
-    throw new UsageError(printable(`${position(offset)}: ${problem}`))
+    const line = source.split('\n')[lineCounter.linePos(offset).line - 1] ?? ''
+    const hint = syntaxHints.find(([pattern]) => pattern.test(line))?.[1] ?? ''
+    throw new UsageError(printable(`${position(offset)}: ${problem} ${hint}`.trim()))
   }
   for (const { code, pos, message } of [...errors, ...warnings]) {
     if (code === 'MULTIPLE_DOCS') fail(pos[0], 'The file must be a single YAML document.')
-    const hint = source[pos[0]] === '*' ? " Write * with quotes, as '*'." : ''
-    fail(pos[0], `Invalid YAML: ${message}.${hint}`)
+    fail(pos[0], `Invalid YAML: ${message}.`)
   }
   const value = toPlainValue(contents, (node, problem) => fail(offsetOf(node), problem))
   // A file that lost its content must not look like a cluster without drift.

@@ -134,7 +134,14 @@ async function awaitVisibility(
 ) {
   const deadlineMs = performance.now() + visibilityTimeoutMs
   for (;;) {
-    const [pending] = selectChanges(await planCluster(client, desired), options).changes
+    const plan = await planCluster(client, desired).catch((error: unknown) => {
+      if (!(error instanceof CliError)) throw error
+      throw new CliError(
+        `All changes were made, but cannot be verified. ${error.message}`,
+        exitCodes.partialFailure,
+      )
+    })
+    const [pending] = selectChanges(plan, options).changes
     if (pending === undefined) return
     if (performance.now() > deadlineMs)
       throw new CliError(
