@@ -65,7 +65,7 @@ export function withoutDeletions(changes: readonly Change[]): { changes: Change[
 }
 
 /** Names what could not be read, and the permission that reading it requires. */
-export async function explainFailure<T>(
+async function explainFailure<T>(
   noun: string,
   permission: string,
   reading: Promise<T>,

@@ -10,7 +10,7 @@ import { startCluster } from '@trimaran/testkit'
 import { expect, onTestFinished, test } from 'vitest'
 import { hasApacheKafka } from '../../support/apache.ts'
 import { cliMain, run } from '../../support/run.ts'
-import { startSecuredKafka, timeoutMs } from '../mirror/secured-kafka.ts'
+import { startSecuredKafka, timeoutMs } from './secured-kafka.ts'
 
 const matches = { code: 0, stdout: 'The cluster matches the file.\n' }
 const trimaran = (...args: string[]) =>
