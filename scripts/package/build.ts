@@ -36,6 +36,9 @@ export async function buildPackage(hasTypes: boolean): Promise<void> {
     join(generated, sbomFileName),
     JSON.stringify(buildSbom(manifestIn(root), libraries)),
   )
+  // Its imports resolve only after `linkWorkspace`.
+  const { buildJsonSchema } = await import('../../packages/admin/src/declarative/json-schema.ts')
+  writeFileSync(join(generated, 'cluster.schema.json'), JSON.stringify(buildJsonSchema()))
   for (const subpath of publicEntries().keys()) {
     const file = toEntryFileName(subpath)
     const entry = chunks.find(chunk => chunk.isEntry && chunk.name === file)

@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { backgroundCoresMax, measureBackgroundCores } from './background-load.ts'
 import { root } from './builds.ts'
 import { type Options, parseOptions, usage, UsageError } from './options.ts'
+import { runApply } from './apply.ts'
 import { runDisks } from './disks.ts'
 import { runHungFollower } from './hung-follower.ts'
 import { runMirrorBenchmark } from './mirror.ts'
@@ -103,6 +104,7 @@ async function measure(options: Options): Promise<Results> {
 
 async function main(args: string[]): Promise<void> {
   for (const [flag, run] of Object.entries({
+    '--apply': runApply,
     '--disks': runDisks,
     '--hung-follower': runHungFollower,
     '--registry': runRegistry,
