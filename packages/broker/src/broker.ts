@@ -72,6 +72,7 @@ import {
   type LifecycleOptions,
   type LifecycleState,
 } from './lifecycle/lifecycle.ts'
+import { ClientRates } from './client-rates/client-rates.ts'
 import { LogDirReporter } from './jbod.lazy.ts'
 import { BrokerMetrics } from './metrics/metrics.ts'
 import { describeProgress } from './mirror.lazy.ts'
@@ -241,6 +242,7 @@ export class Broker implements MetadataPublisher {
       transactions: this.transactions,
       verification: this.transactions.verification,
       consumerSessions: new ConsumerSessions({ clock, random, slots: config.fetchSessionSlots }),
+      clientRates: new ClientRates(clock),
       controller,
       earlyBatches: new EarlyBatches(clock),
       recentlyFenced: this.#recentlyFenced,

@@ -1,4 +1,5 @@
-/** Metrics, Jolokia and profiles. The built package loads this on first use. */
+/** Metrics, Jolokia, profiles and client rates. The built package loads this on first use. */
+export { reportClientRates } from './client-rates/report.ts'
 export { partitionBeans, registryBeans } from './metrics/beans.ts'
 export { writeItemMetrics } from './metrics/item-metrics.ts'
 export { fetchGroupEndOffsets } from './metrics/group-end-offsets.ts'

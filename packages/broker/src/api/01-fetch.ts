@@ -360,10 +360,16 @@ function* buildResponse(
       let cached = request.cached?.[index]
       if (typeof outcome === 'number') {
         const result = results[outcome] as FetchResult
+        const read = plan.reads[outcome] as FetchPartition
+        context.clientRates.recordFetch(
+          context,
+          read.topicId,
+          read.partition,
+          result.records.length,
+        )
         if (cached !== undefined && result.diverging === null && isUnchanged(cached, result))
           continue
         sizeBytes += result.records.length
-        const read = plan.reads[outcome] as FetchPartition
         const redirect = plan.isRackAware ? redirectToLeader(read, result, context) : null
         outcome = redirect ?? readResponse(read, result, hints)
       }

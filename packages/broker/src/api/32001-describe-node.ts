@@ -15,6 +15,7 @@ import type { HostedPartition } from '@trimaran/replication'
 import { checkedByHandler } from '../access/rules.ts'
 import { isStallVisible } from '../access/visible-events.ts'
 import { describeProgress } from '../mirror.lazy.ts'
+import { clientIdLengthMax } from '../client-rates/client-rates.ts'
 import { visibleTierStatus } from '../tiering.lazy.ts'
 import { type AdminContext, withFixedImage } from '../dispatch/context.ts'
 import { handler } from '../dispatch/handler.ts'
@@ -38,7 +39,6 @@ const partitionsPerStep = 64
 const epochsMax = 16
 /** With client ids truncated to 256 characters, the client list is at most 1 MB. */
 const clientsMax = 2000
-const clientIdLengthMax = 256
 /** Maximum pending topic deletions in a response. */
 const deletionsMax = 2000
 

@@ -87,6 +87,7 @@ import { describeMirrors } from './32007-describe-mirrors.ts'
 import { alterMirrors } from './32008-alter-mirrors.ts'
 import { appendAt } from './32009-append-at.ts'
 import { commitMirrorOffsets } from './32010-commit-mirror-offsets.ts'
+import { describeClientRates } from './32011-describe-client-rates.ts'
 import { withFeatureGate } from '../dispatch/feature-gate.ts'
 import type { AdminContext, RequestOrigin } from '../dispatch/context.ts'
 import type { Handler } from '../dispatch/handler.ts'
@@ -181,6 +182,7 @@ const brokerHandlers: readonly Handler[] = [
   alterMirrors,
   appendAt,
   commitMirrorOffsets,
+  describeClientRates,
 ]
 
 export const handlers: readonly Handler[] = brokerHandlers.map(withFeatureGate)

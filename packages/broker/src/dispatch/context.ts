@@ -22,6 +22,7 @@ import type {
 } from '@trimaran/replication'
 import type { Caller } from '../access/caller.ts'
 import type { TopicAutoCreator } from '../admin/auto-create.ts'
+import type { ClientRates } from '../client-rates/client-rates.ts'
 import type { BrokerConfig } from '../config/config.ts'
 import type { ConsumerSessions } from '../fetch/consumer-sessions.ts'
 import type { EarlyBatches } from '../produce/early-batches.ts'
@@ -109,6 +110,7 @@ export interface BrokerServices extends AdminServices {
   readonly verification: Verification
   readonly requestStalls: RequestStalls
   readonly consumerSessions: ConsumerSessions
+  readonly clientRates: ClientRates
   /** Preserves the order of batches that arrive just before this broker becomes the leader. */
   readonly earlyBatches: EarlyBatches
   /** Loads schema ID validation on the first call. */
@@ -121,6 +123,8 @@ export interface BrokerServices extends AdminServices {
 export interface RequestOrigin {
   readonly connection: ConnectionContext
   readonly header: RequestHeader
+  /** Unique among the requests of this broker, unlike the correlation id. */
+  readonly requestNumber: number
   /** When the request reached this node, on its monotonic clock. */
   readonly arrivedMs: number
   /** Null if no quota applies to the client. */

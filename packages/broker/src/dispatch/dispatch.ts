@@ -114,6 +114,7 @@ export class Dispatcher<S extends AdminServices> {
   readonly #scheduler: Scheduler
   /** Small responses are encoded in one step, so they share a writer and its buffer. */
   readonly #smallResponses = new Writer()
+  #requestCount = 0
 
   /** `hasLoadedAcls` returns false during startup, while the metadata image may still be stale. */
   constructor(
@@ -268,7 +269,7 @@ export class Dispatcher<S extends AdminServices> {
     job.stage = 'authorizing'
     const caller = this.#accessControl.callerOf(job.client, job.name, header)
     exchange.quota = this.quotas.forRequest(job.client, header)
-    const context = createContext(this.#services, exchange, caller)
+    const context = createContext(this.#services, exchange, caller, this.#requestCount++)
     return caller === unrestricted
       ? this.#callHandler(exchange, request, context, null)
       : this.#authorizeInSteps(exchange, request, context)
@@ -532,6 +533,7 @@ function createContext<S extends AdminServices>(
   services: S,
   { job, header, arrivedMs, quota }: Exchange<S>,
   caller: Caller,
+  requestNumber: number,
 ): S & RequestOrigin {
   const context = Object.create(services) as S & {
     -readonly [K in keyof RequestOrigin]: RequestOrigin[K]
@@ -539,6 +541,7 @@ function createContext<S extends AdminServices>(
   context.connection = job.client
   context.arrivedMs = arrivedMs
   context.header = header
+  context.requestNumber = requestNumber
   context.caller = caller
   context.quota = quota
   return context

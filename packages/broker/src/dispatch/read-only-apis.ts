@@ -32,6 +32,7 @@ export const readOnlyApiKeys: ReadonlySet<number> = new Set(
     apis.saslHandshake,
     apis.shareGroupDescribe,
     apis.streamsGroupDescribe,
+    privateApis.describeClientRates,
     privateApis.describeEvents,
     privateApis.describeMirrors,
     privateApis.describeNode,

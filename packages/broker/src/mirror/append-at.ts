@@ -154,6 +154,8 @@ async function appendPartition(
   const appended = (await context.replicas.produces.append(request))[0] as AppendResult
   // The start advances even after a rejected append, because nothing else frees a full disk.
   const started = await advanceLogStart(part, deadlineMs, context)
+  const recordCount = appended.errorCode === errorCodes.NONE ? checked.header.recordCount : 0
+  context.clientRates.recordProduce(context, topic.id, part.partition, sizeBytes, recordCount)
   if (appended.errorCode !== errorCodes.NONE) return withOffsets(appended, part, context)
   for (const metrics of topicMetricsOf(topic.name, context)) {
     metrics.messagesIn.add(checked.header.recordCount)

@@ -228,6 +228,8 @@ function* fetch(
     for (const [index, each] of plan.fetchable.entries()) {
       const delivery = deliveries?.[index] ?? emptyDelivery
       if (delivery !== null) fetched.push(partitionResult(each, delivery))
+      const sizeBytes = delivery?.records?.length ?? 0
+      context.clientRates.recordFetch(context, each.topicId, each.partition, sizeBytes)
       if (pace.endsStep()) yield
     }
     return yield* buildResponse(current, fetched, acknowledged, context)

@@ -18,6 +18,7 @@ import { describeMirrors } from './32007-describe-mirrors.ts'
 import { alterMirrors } from './32008-alter-mirrors.ts'
 import { appendAt } from './32009-append-at.ts'
 import { commitMirrorOffsets } from './32010-commit-mirror-offsets.ts'
+import { describeClientRates } from './32011-describe-client-rates.ts'
 
 export const privateApis = {
   describeEvents,
@@ -31,6 +32,7 @@ export const privateApis = {
   alterMirrors,
   appendAt,
   commitMirrorOffsets,
+  describeClientRates,
 } as const
 
 const privateKeyMin = 32_000
