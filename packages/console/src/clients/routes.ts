@@ -3,6 +3,7 @@ import { describeNodes, type NodeClient } from '@trimaran/admin/nodes'
 import { oneOf, optional, paginate, paging, text } from '../input.ts'
 import { permissionDenied } from '../http-error.ts'
 import { get } from '../route.ts'
+import { clientRates } from './rates.ts'
 import { transactionRoutes } from './transactions.ts'
 
 /** One client's connections, aggregated across all nodes. */
@@ -79,5 +80,6 @@ export const clientRoutes = {
       }
     },
   }),
+  'clients/rates': clientRates,
   ...transactionRoutes,
 }

@@ -27,6 +27,7 @@ import {
 } from '../kit/index.ts'
 import { href, setQuery, useQuery } from '../location.ts'
 import { usePaged } from '../paged.tsx'
+import { ClientRates } from './rates.tsx'
 import { Transactions } from './transactions.tsx'
 
 const columns: Column<ClientRow>[] = [
@@ -109,6 +110,7 @@ function Connections(): VNode {
 
 const tabs = [
   { id: 'connections', label: 'Connections', href: href(['clients']) },
+  { id: 'rates', label: 'Rates', href: href(['clients', 'rates']) },
   { id: 'transactions', label: 'Transactions', href: href(['clients', 'transactions']) },
 ]
 
@@ -116,6 +118,12 @@ export const Clients = ({ tab = 'connections' }: { readonly tab?: string }): VNo
   <>
     <Title name="Clients" />
     <Tabs label="Clients" tabs={tabs} current={tab} />
-    {tab === 'transactions' ? <Transactions /> : <Connections />}
+    {tab === 'transactions' ? (
+      <Transactions />
+    ) : tab === 'rates' ? (
+      <ClientRates />
+    ) : (
+      <Connections />
+    )}
   </>
 )

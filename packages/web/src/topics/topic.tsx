@@ -30,6 +30,7 @@ const Records = lazy(async () => (await import('../records/records.tsx')).Record
 const Replicas = lazy(async () => (await import('./replicas.tsx')).Replicas)
 const GroupList = lazy(async () => (await import('../groups/groups.tsx')).GroupList)
 const Producers = lazy(async () => (await import('../clients/transactions.tsx')).TopicProducers)
+const ClientRates = lazy(async () => (await import('../clients/rates.tsx')).ClientRates)
 const SubjectList = lazy(async () => (await import('../schemas/schemas.tsx')).SubjectList)
 const Settings = lazy(async () => (await import('../settings/settings.tsx')).Settings)
 const Acls = lazy(async () => (await import('../access/acls.tsx')).Acls)
@@ -45,6 +46,7 @@ const ElectPreferred = lazy(async () => (await import('../reassignments/plan.tsx
 const Traffic = ({ topic }: { readonly topic: TopicDetails }): VNode => (
   <>
     <Charts {...topic} />
+    <ClientRates topic={topic} />
     <div class="halves">
       <Meters rows={topic.meters} />
       <Card title="Nodes" note="that host its replicas">

@@ -1,0 +1,35 @@
+/** The route that shows which clients load a topic or partition. */
+import { describeClientRates, describeGaps } from '@trimaran/admin/client-rates'
+import { HttpError } from '../http-error.ts'
+import { integer, oneOf, optional, paginate, paging, text } from '../input.ts'
+import { get } from '../route.ts'
+
+export const clientRates = get({
+  input: {
+    topic: optional(text()),
+    partition: optional(integer()),
+    search: optional(text({ mayBeEmpty: true }), ''),
+    order: optional(oneOf('bytes', 'requests'), 'bytes'),
+    ...paging,
+  },
+  permissions: ({ topic }) => [
+    ['describe', 'cluster'],
+    ...(topic === undefined ? [] : [['describe', 'topic', topic] as const]),
+  ],
+  async handle({ client }, { topic, partition, search, order, ...page }) {
+    if (topic !== undefined) {
+      const { partitions } = await client.topic(topic)
+      if (partition !== undefined && partition >= partitions.length)
+        throw new HttpError(404, `${topic} has no partition ${partition}.`)
+    } else if (partition !== undefined) throw new HttpError(400, 'partition requires topic.')
+    const report = await describeClientRates(client, { topic, partition, order })
+    const { clients, ...gaps } = report
+    const searchText = search.toLowerCase()
+    const rows = clients.filter(row =>
+      [row.clientId, row.principal, row.address, row.topic].some(name =>
+        name?.toLowerCase().includes(searchText),
+      ),
+    )
+    return { ...paginate(rows, page), ...gaps, warnings: describeGaps(report) }
+  },
+})
