@@ -13,7 +13,7 @@ export const clientIdLengthMax = 256
 /** Pairs of a client and a topic. Each takes 1 to 2 kB, depending on the client ID. */
 const topicMetersMax = 8192
 /**
- * Pairs of a client and a partition, of about 300 bytes each. They have their own table, so that a
+ * Pairs of a client and a partition, of about 350 bytes each. They have their own table, so that a
  * heavy client is not lost because its traffic is spread over many partitions.
  */
 const partitionMetersMax = 32_768

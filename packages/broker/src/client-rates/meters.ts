@@ -25,20 +25,27 @@ export class Meter {
   readonly #counts: number[] = Array.from({ length: intervalCount * counterCount }, () => 0)
   #interval = 0
   #offset = 0
+  /**
+   * The counts that are not in the ring yet. With thousands of partitions, the ring would cost each
+   * batch two more cache misses.
+   */
+  #produceBytes = 0
+  #produceRecords = 0
+  #produceRequests = 0
+  #fetchBytes = 0
+  #fetchRequests = 0
 
   addProduce(interval: number, requestCount: number, bytes: number, recordCount: number): void {
-    this.#advance(interval)
-    this.#add(counters.produceBytes, bytes)
-    this.#add(counters.produceRecords, recordCount)
-    this.#add(counters.produceRequests, requestCount)
-    this.#add(counters.weight, bytes + requestCount * requestWeight)
+    if (interval > this.#interval) this.#advance(interval)
+    this.#produceBytes += bytes
+    this.#produceRecords += recordCount
+    this.#produceRequests += requestCount
   }
 
   addFetch(interval: number, requestCount: number, bytes: number): void {
-    this.#advance(interval)
-    this.#add(counters.fetchBytes, bytes)
-    this.#add(counters.fetchRequests, requestCount)
-    this.#add(counters.weight, bytes + requestCount * requestWeight)
+    if (interval > this.#interval) this.#advance(interval)
+    this.#fetchBytes += bytes
+    this.#fetchRequests += requestCount
   }
 
   /** Returns a counter's total over the window. */
@@ -52,6 +59,7 @@ export class Meter {
 
   /** Clears every counter except the weight. */
   reset(): void {
+    this.#flush()
     for (let offset = 0; offset < this.#counts.length; offset += counterCount)
       this.#counts.fill(0, offset, offset + counters.weight)
   }
@@ -61,7 +69,20 @@ export class Meter {
     this.#counts[index] = (this.#counts[index] as number) + amount
   }
 
+  #flush(): void {
+    const requestCount = this.#produceRequests + this.#fetchRequests
+    this.#add(counters.weight, this.#produceBytes + this.#fetchBytes + requestCount * requestWeight)
+    this.#add(counters.produceBytes, this.#produceBytes)
+    this.#add(counters.produceRecords, this.#produceRecords)
+    this.#add(counters.produceRequests, this.#produceRequests)
+    this.#add(counters.fetchBytes, this.#fetchBytes)
+    this.#add(counters.fetchRequests, this.#fetchRequests)
+    this.#produceBytes = this.#produceRecords = this.#produceRequests = 0
+    this.#fetchBytes = this.#fetchRequests = 0
+  }
+
   #advance(interval: number): void {
+    this.#flush()
     if (interval <= this.#interval) return
     const firstCleared = Math.max(this.#interval + 1, interval - intervalCount + 1)
     for (let each = firstCleared; each <= interval; each++) {
