@@ -1,7 +1,7 @@
 /**
  * Measures the cost of recording client rates. One node runs a copy of the built package in which a
- * signal turns the recording off and on. Separate processes would add their own differences, such as
- * in the compiled code, to that small cost.
+ * signal turns the recording off and on. Separate processes would add their own differences,
+ * such as in the compiled code, to that small cost.
  */
 import {
   cpSync,
