@@ -21,6 +21,7 @@ export const routeDescriptions: Readonly<Record<keyof Routes, string>> = {
   groups: 'Groups',
   group: 'One group',
   clients: 'Connected clients',
+  'clients/rates': 'Current produce and fetch rates by client and topic',
   transactions: 'Transactions',
   producers: 'Producers of a topic',
   moves: 'Partition reassignments',

@@ -1,6 +1,7 @@
 import type { Command } from 'commander'
 import { brokers, configs, elect, quorum } from './program/admin.ts'
 import { chaos } from './program/chaos.ts'
+import { clients } from './program/clients.ts'
 import { cluster } from './program/cluster.ts'
 import { consoleCommand } from './program/console.ts'
 import { contexts } from './program/contexts.ts'
@@ -47,7 +48,7 @@ const sections: readonly HelpSection[] = [
   { heading: 'Manage as a file', commands: [exportCommand, diff, apply] },
   {
     heading: 'Diagnose and recover',
-    commands: [why, verify, dumpLog, strays, restore],
+    commands: [why, clients, verify, dumpLog, strays, restore],
   },
   { heading: 'Test', commands: [test, lab, chaos, perf, testServer] },
   { heading: 'Move from Kafka', commands: [mirror, importCommand, scripts, script] },

@@ -25,7 +25,7 @@ async function completed(line: string): Promise<string> {
 test.each([
   ['to', 'topics'],
   ['-b x:1 topic d', 'describe delete'],
-  ['help cl', 'cluster'],
+  ['help cl', 'cluster clients'],
   ['nonsense ', ''],
   ['--con', '--context'],
   ['--context ', 'context'],

@@ -2,7 +2,14 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { apis, decodeResponse, encodeBatch, errorCodes, responseReader } from '@trimaran/protocol'
+import {
+  apis,
+  decodeResponse,
+  encodeBatch,
+  errorCodes,
+  responseReader,
+  privateApis,
+} from '@trimaran/protocol'
 import { allocatePorts } from '@trimaran/test-support/ports'
 import { until } from '../../support/run.ts'
 import { flipBit, listFiles } from './support/corruption.ts'
@@ -54,6 +61,9 @@ describe.each([true, false])('with zero.copy.enable=%s', isEnabled => {
     const isUsed = isEnabled && process.platform === 'linux'
     expect(await leader.metric('trimaran_log_zerocopy_enabled')).toBe(Number(isUsed))
     expect((await sentBytes()) > 0).toBe(isUsed)
+    const selection = { topic, partition: 0 }
+    const [rates] = (await client.request(privateApis.describeClientRates, 0, selection)).clients
+    expect(rates.fetchBytesPerSecond / rates.fetchRequestsPerSecond).toBeCloseTo(segment.length)
   })
 
   test('incremental fetches with a large minimum size get a backlog without waiting', async () => {

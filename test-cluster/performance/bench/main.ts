@@ -129,6 +129,10 @@ async function main(args: string[]): Promise<void> {
     process.exitCode = await (await import('./stalls/main.ts')).runStalls(args)
     return
   }
+  if (args.includes('--client-rates')) {
+    process.exitCode = await (await import('./client-rates.ts')).runClientRates(args)
+    return
+  }
   if (args.includes('--mirror')) {
     process.exitCode = await runMirrorBenchmark(args)
     return

@@ -33,6 +33,7 @@ export const usage = `Builds the package and benchmarks it over the Kafka protoc
   --hung-follower      Measure acks=1 latency while a follower's disk hangs instead.
   --mirror             Compare trimaran mirror with MirrorMaker 2 instead. Accepts --smoke and
                        --release.
+  --client-rates       Measure the cost of recording client rates instead.
   --registry           Run the benchmark of the schema registry instead.
   --schema-validation  Run the benchmark of schema ID validation instead.
   --apply              Run the benchmark of trimaran diff and apply instead.

@@ -82,6 +82,7 @@ function fillResponse(job: ProduceJob): boolean {
       metrics = topicMetricsOf(topic.image?.name ?? null, job.context)
     }
     for (const each of metrics) recordMetrics(partition, each)
+    recordClientRate(partition, job)
     if (job.pace.endsStep()) return false
   }
   return true
@@ -110,6 +111,13 @@ function recordMetrics(partition: ProducedPartition, topic: TopicMetrics): void 
     topic.messagesIn.add(partition.recordCount)
     topic.bytesIn.add(sizeBytes)
   }
+}
+
+function recordClientRate(partition: ProducedPartition, { context }: ProduceJob): void {
+  const { topic, index, sizeBytes, errorCode } = partition
+  if (topic.image === undefined) return
+  const recordCount = errorCode === errorCodes.NONE ? partition.recordCount : 0
+  context.clientRates.recordProduce(context, topic.image.id, index, sizeBytes, recordCount)
 }
 
 const noEndpoints: LeaderHints['nodes'] = []
