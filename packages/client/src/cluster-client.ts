@@ -64,6 +64,8 @@ export interface ClientOptions {
   readonly queryTimeoutMs?: number
   /** The default timeout for all other requests, such as Fetch. */
   readonly requestTimeoutMs?: number
+  /** The caller applies the throttle times of responses, so connections do not pause. */
+  readonly delegatesThrottling?: boolean
   /**
    * Called at most once, with the API name of the first request that gets no response within three
    * seconds.
@@ -178,6 +180,7 @@ export class ClusterClient {
       clientId: this.clientId,
       security: this.security,
       dial: this.#options.dial,
+      delegatesThrottling: this.#options.delegatesThrottling,
       connectTimeoutMs: this.#queryTimeoutMs,
       ...(this.#options.requestTimeoutMs === undefined
         ? {}

@@ -1,12 +1,12 @@
 import { alterQuotas } from '@trimaran/admin/quotas'
 import { deleteCredential, deleteUser, describeUsers, setCredential } from '@trimaran/admin/users'
 import { ClusterClient } from '@trimaran/client'
+import { ProducerPool } from '@trimaran/client/producer-pool'
 import { serveConsole } from '@trimaran/console/serve'
 import { apis, encodeRequest, errorCodes } from '@trimaran/protocol'
 import { startCluster } from '@trimaran/testkit'
 import { afterAll, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { Audit } from '../../broker/src/access/audit.ts'
-import { RecordSender } from '../../console/src/records/record-sender.ts'
 
 vi.setConfig({ testTimeout: 60_000 })
 const [sha256, sha512] = ['SCRAM-SHA-256', 'SCRAM-SHA-512'] as const
@@ -213,13 +213,14 @@ describe('producing over HTTP', () => {
     await cluster.deleteTopic(topic)
     await cluster.createTopic({ name: topic, partitions: 1 })
     // The first request starts with the deleted topic's metadata, and retries on the new topic.
-    const lookup = vi.spyOn(admin, 'topic').mockResolvedValueOnce(stale)
-    onTestFinished(() => lookup.mockRestore())
-    const sender = new RecordSender()
-    const send = (text: string) =>
-      sender.send(admin, 'User:admin', { topic }, { key: null, value: Buffer.from(text) })
-    expect(await send('first')).toMatchObject({ error: null, offset: 0 })
-    expect(await send('second')).toMatchObject({ error: null, offset: 1 })
+    const pool = new ProducerPool(1)
+    const send = (metadata, text: string) =>
+      pool.use('User:admin', producer =>
+        producer.send(admin, metadata, [{ key: null, value: Buffer.from(text) }]),
+      )
+    expect(await send(stale, 'first')).toMatchObject([{ error: null, offset: 0 }])
+    const current = await admin.topic(topic)
+    expect(await send(current, 'second')).toMatchObject([{ error: null, offset: 1 }])
   })
 
   test("a user over its quota gets 429 until the quota is lifted, and others don't", async () => {

@@ -29,6 +29,8 @@ export interface ConnectOptions {
   readonly connectTimeoutMs?: number
   /** The default request timeout. Time spent throttled by the broker does not count. */
   readonly requestTimeoutMs?: number
+  /** The caller applies the throttle times of responses, so the connection does not pause. */
+  readonly delegatesThrottling?: boolean | undefined
 }
 
 interface PendingRequest {
@@ -171,7 +173,8 @@ export class KafkaConnection {
       const settle = (frame: Buffer): void => {
         try {
           const response = decodeResponseFrame(definition, version, frame)
-          this.#channel.throttle((response as { throttleTimeMs?: number }).throttleTimeMs ?? 0)
+          if (this.#options.delegatesThrottling !== true)
+            this.#channel.throttle((response as { throttleTimeMs?: number }).throttleTimeMs ?? 0)
           resolve(response)
         } catch (error) {
           fail(error)

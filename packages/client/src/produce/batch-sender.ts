@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { apis, encodeBatch, errorCodes, errorInfo } from '@trimaran/protocol'
-import type { BatchHeader, Compression, RecordHeader } from '@trimaran/protocol'
+import type { BatchHeader, Compression, IncomingResponseOf, RecordHeader } from '@trimaran/protocol'
 import type { ClusterClient, TopicMetadata } from '../cluster-client.ts'
 import { ConnectionError, isSecurityError } from '../errors.ts'
 import { formatKafkaError } from '../outcome.ts'
@@ -41,13 +41,40 @@ interface SenderOptions extends DeliveryOptions {
   readonly acks: -1 | 0 | 1
   /** Set if the batches are transactional. */
   readonly transactional?: { readonly id: string; readonly produceVersionMax: number }
+  /** Metadata that the caller has fetched already, which replaces `open`. */
+  readonly metadata?: TopicMetadata
+  /**
+   * Sends concurrent batches for one leader in one request, because a broker handles a connection's
+   * requests in order. The batches must be for different partitions.
+   */
+  readonly combinesPartitions?: boolean
   /** Receives the throttle time of each response, for callers that outlive their connections. */
   readonly onThrottle?: (brokerId: number, throttleTimeMs: number) => void
 }
 
-interface BatchResult {
+type ProduceResponse = IncomingResponseOf<typeof apis.produce>
+type PartitionResponse = ProduceResponse['responses'][number]['partitionResponses'][number]
+type Attempt = Pick<PartitionResponse, 'errorCode' | 'errorMessage' | 'baseOffset'> &
+  Partial<Pick<PartitionResponse, 'recordErrors'>>
+
+export interface BatchResult {
   readonly baseOffset: number
   readonly error: string | null
+  /** The code of the last attempt; NETWORK_EXCEPTION if that got no response. */
+  readonly errorCode: number
+  /** The records for which the broker has rejected the batch, if it names any. */
+  readonly recordErrors?: Attempt['recordErrors']
+}
+
+interface PartitionBatch {
+  readonly index: number
+  readonly records: Uint8Array
+}
+
+/** A request that waits for its connection. The response is by partition, and null with acks=0. */
+interface UnsentRequest {
+  readonly batches: PartitionBatch[]
+  readonly response: Promise<ReadonlyMap<number, Attempt> | null>
 }
 
 const deliveryTimeoutMs = 120_000
@@ -61,11 +88,15 @@ const delayReportIntervalMs = 10_000
 export class BatchSender {
   readonly #client: ClusterClient
   readonly #options: SenderOptions
-  #topic: TopicMetadata | null = null
+  /** By leader. */
+  readonly #unsent = new Map<number, UnsentRequest>()
+  #topic: TopicMetadata | null
+  #refresh: Promise<void> | null = null
 
   constructor(client: ClusterClient, options: SenderOptions) {
     this.#client = client
     this.#options = options
+    this.#topic = options.metadata ?? null
   }
 
   /** Fetches the topic's metadata once. This may auto-create the topic. */
@@ -105,19 +136,24 @@ export class BatchSender {
   async #deliver(partition: number, batch: Uint8Array): Promise<BatchResult> {
     const deadlineMs = performance.now() + (this.#options.deliveryTimeoutMs ?? deliveryTimeoutMs)
     let error = 'no leader was found'
+    let errorCode: number
     let lastFailedLeaderId = -1
     let reportMs = performance.now() + firstDelayReportMs
     for (;;) {
       try {
-        const { errorCode, errorMessage, baseOffset } = await this.#attempt(partition, batch)
-        if (errorCode === errorCodes.NONE) return { baseOffset, error: null }
-        error = formatKafkaError(errorCode, errorMessage, {
+        const attempt = await this.#attempt(partition, batch)
+        const { baseOffset, recordErrors } = attempt
+        errorCode = attempt.errorCode
+        if (errorCode === errorCodes.NONE) return { baseOffset, error: null, errorCode }
+        error = formatKafkaError(errorCode, attempt.errorMessage, {
           topic: this.#options.topic,
           transactionalId: this.#options.transactional?.id,
         })
-        if (!errorInfo(errorCode).retriable) break
+        if (!errorInfo(errorCode).retriable)
+          return { baseOffset: -1, error, errorCode, recordErrors }
       } catch (caught) {
-        if (isSecurityError(caught)) return { baseOffset: -1, error: caught.message }
+        errorCode = errorCodes.NETWORK_EXCEPTION
+        if (isSecurityError(caught)) return { baseOffset: -1, error: caught.message, errorCode }
         if (!(caught instanceof ConnectionError)) throw caught
         error = caught.message
       }
@@ -134,7 +170,7 @@ export class BatchSender {
       lastFailedLeaderId = leaderId
       await this.#refreshMetadata()
     }
-    return { baseOffset: -1, error }
+    return { baseOffset: -1, error, errorCode }
   }
 
   #notifyDelay(partition: number, error: string): void {
@@ -148,7 +184,12 @@ export class BatchSender {
     })
   }
 
-  async #refreshMetadata(): Promise<void> {
+  /** Partitions that fail together share one request. */
+  #refreshMetadata(): Promise<void> {
+    return (this.#refresh ??= this.#fetchMetadata().finally(() => (this.#refresh = null)))
+  }
+
+  async #fetchMetadata(): Promise<void> {
     try {
       const response = await this.#client.metadata([this.#options.topic])
       if (response.topics[0]?.errorCode === errorCodes.NONE) this.#topic = response.topics[0]
@@ -163,31 +204,45 @@ export class BatchSender {
     return metadata?.leaderId ?? -1
   }
 
-  async #attempt(
-    partition: number,
-    batch: Uint8Array,
-  ): Promise<{ errorCode: number; errorMessage: string | null; baseOffset: number }> {
+  async #attempt(partition: number, records: Uint8Array): Promise<Attempt> {
     const topic = this.#topic
     const leaderId = this.#leaderOf(partition)
     if (topic === null || leaderId < 0)
       return { errorCode: errorCodes.LEADER_NOT_AVAILABLE, errorMessage: null, baseOffset: -1 }
-    const connection = await this.#client.broker(leaderId)
+    let request = this.#unsent.get(leaderId)
+    if (request === undefined) {
+      const batches: PartitionBatch[] = []
+      request = { batches, response: this.#produce(leaderId, topic, batches) }
+      if (this.#options.combinesPartitions === true) this.#unsent.set(leaderId, request)
+    }
+    request.batches.push({ index: partition, records })
+    const response = await request.response
+    if (response === null) return { errorCode: errorCodes.NONE, errorMessage: null, baseOffset: -1 }
+    const outcome = response.get(partition)
+    if (outcome === undefined)
+      throw new ConnectionError('the Produce response does not contain the requested partition')
+    return outcome
+  }
+
+  /** Callers add to `partitionData` until the connection is available. */
+  async #produce(
+    leaderId: number,
+    { topicId }: TopicMetadata,
+    partitionData: readonly PartitionBatch[],
+  ): UnsentRequest['response'] {
+    const connection = await this.#client
+      .broker(leaderId)
+      .finally(() => this.#unsent.delete(leaderId))
     const { transactional } = this.#options
     const body = {
       transactionalId: transactional?.id ?? null,
       acks: this.#options.acks,
       timeoutMs: this.#requestTimeoutMs,
-      topicData: [
-        {
-          name: this.#options.topic,
-          topicId: topic.topicId,
-          partitionData: [{ index: partition, records: batch }],
-        },
-      ],
+      topicData: [{ name: this.#options.topic, topicId, partitionData }],
     }
     if (this.#options.acks === 0) {
       await connection.sendWithoutResponse(apis.produce, body)
-      return { errorCode: errorCodes.NONE, errorMessage: null, baseOffset: -1 }
+      return null
     }
     const response = await connection.requestUpTo(
       apis.produce,
@@ -196,9 +251,6 @@ export class BatchSender {
       Math.ceil((this.#requestTimeoutMs * 4) / 3),
     )
     this.#options.onThrottle?.(leaderId, response.throttleTimeMs)
-    const outcome = response.responses[0]?.partitionResponses[0]
-    if (outcome === undefined)
-      throw new ConnectionError('the Produce response does not contain the requested partition')
-    return outcome
+    return new Map(response.responses[0]?.partitionResponses.map(each => [each.index, each]))
   }
 }

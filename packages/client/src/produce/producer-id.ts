@@ -4,9 +4,6 @@ import type { ProducerIdAndEpoch } from './coordinator-link.ts'
 import { ClientError, ConnectionError } from '../errors.ts'
 import { formatKafkaError } from '../outcome.ts'
 
-// For callers that manage producer IDs and sequence numbers themselves.
-export { BatchSender } from './batch-sender.ts'
-
 /** Requests a producer id for an idempotent producer. `topic` is used only in the error message. */
 export const newProducerId = (client: ClusterClient, topic: string): Promise<ProducerIdAndEpoch> =>
   client.retry(async () => {

@@ -54,7 +54,7 @@ const defaultBufferBytes = 32 * 1024 * 1024
 /** The estimated per-record overhead in a batch: varint lengths, deltas and attributes. */
 const recordOverheadBytes = 24
 
-function estimateSize({ key, value, headers }: OutgoingRecord): number {
+export function estimateSize({ key, value, headers }: OutgoingRecord): number {
   let size = (key?.length ?? 0) + (value?.length ?? 0) + recordOverheadBytes
   if (headers !== undefined && headers.length > 0)
     for (const header of headers) size += header.key.length + (header.value?.length ?? 0)

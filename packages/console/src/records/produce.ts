@@ -1,20 +1,18 @@
 /** Produces one record: either entered by the user, or an exact copy of a stored record. */
 import { ClientError, partitionForKey, type OutgoingRecord } from '@trimaran/client'
 import { decodeInput, encodings } from '@trimaran/client/encodings'
-import { formatKafkaError } from '@trimaran/client/outcome'
+import { ProducerPool, type RecordResult, ThrottledError } from '@trimaran/client/producer-pool'
 import { encodeBytesFields } from '@trimaran/client/record-line'
 import { printableJson } from '@trimaran/common/printable'
 import { shellQuote } from '@trimaran/common'
 import { pluralize, formatNumber, formatSize } from '@trimaran/diagnostics/format'
-import { errorCodes } from '@trimaran/protocol'
 import { equivalentCommand } from '../equivalent-command.ts'
 import { integer, listOf, nullable, oneOf, optional, shape, text, type Input } from '../input.ts'
-import { HttpError } from '../http-error.ts'
+import { HttpError, TooManyRequests } from '../http-error.ts'
 import { action, type RequestContext } from '../route.ts'
 import { Content } from './content.ts'
 import { locationFields, readRecord } from './one-record.ts'
 import { fetchCleanupPolicy } from './cleanup-policy.ts'
-import { RecordSender } from './record-sender.ts'
 
 const encodedField = nullable(
   shape({
@@ -153,23 +151,25 @@ async function previewProduce(
   }
 }
 
-const createRecordSender = (): RecordSender => new RecordSender()
+/** People produce one record at a time, and programs have the REST proxy. */
+const producersPerUserMax = 4
+const createProducerPool = (): ProducerPool => new ProducerPool(producersPerUserMax)
 
-async function send(context: RequestContext, destination: Target, record: OutgoingRecord) {
-  const { topic } = destination
-  const {
-    error,
-    partition: stored,
-    offset,
-  } = await context
-    .shared(createRecordSender)
-    .send(context.client, context.principal, destination, record)
+async function send(context: RequestContext, { topic, partition }: Target, record: OutgoingRecord) {
+  const { client, principal } = context
+  const [result] = await context
+    .shared(createProducerPool)
+    .use(principal, async producer =>
+      producer.send(client, await client.topic(topic, true), [{ ...record, partition }]),
+    )
+    .catch((error: unknown) => {
+      if (!(error instanceof ThrottledError)) throw error
+      throw new TooManyRequests(error.message, error.retryAfterMs)
+    })
+  const { error, partition: stored, offset } = result as RecordResult
   if (error !== null) {
-    // The sender reports a failed delivery only as text.
-    const errorCode = errorCodes.TOPIC_AUTHORIZATION_FAILED
-    const isDenied = error === formatKafkaError(errorCode, null, { topic })
-    const details = isDenied ? { errorCode, topic } : undefined
-    throw new ClientError(`The record was not acknowledged: ${error}`, { kind: 'refused' }, details)
+    const message = `The record was not acknowledged: ${error.message}`
+    throw new ClientError(message, { kind: 'refused' }, { errorCode: error.errorCode, topic })
   }
   return {
     sentence: `Produced the record at offset ${formatNumber(offset)} of partition ${stored} of ${topic}.`,
