@@ -51,7 +51,12 @@ import { type DiscoveryConfig, resolveDiscovery, zookeeperNotices } from './quor
 import { mustJoinQuorum } from './directories/format-arguments.ts'
 import { type QuorumConfig, resolveQuorum } from './quorum/quorum-config.ts'
 import { readRackFile } from './sources/rack-file.ts'
-import { parseRegistryListener, type RegistryListener } from './network/registry-listener.ts'
+import {
+  parseServiceListener,
+  proxyService,
+  type ServiceListener,
+} from './network/http-services.ts'
+import { parseRegistryListener } from './network/registry-listener.ts'
 import { type SaslListenerConfig, resolveSaslListeners } from './security/sasl.ts'
 
 /** The port of a JMX exporter agent, on which the node serves only /metrics. */
@@ -86,7 +91,9 @@ export interface ServerConfig extends NodeAddresses {
   readonly httpListener: BindAddress | null
   readonly exporterListeners?: readonly ExporterListener[]
   /** Null if this node serves no schema registry. */
-  readonly registryListener: RegistryListener | null
+  readonly registryListener: ServiceListener | null
+  /** Null if this node serves no REST proxy. */
+  readonly proxyListener: ServiceListener | null
   /** Null unless this node is a broker with tiered storage. It may contain credentials. */
   readonly objectStore?: ObjectStoreConfig | null
   /**
@@ -166,9 +173,10 @@ export function loadConfig(sources: ConfigSources): ServerConfig {
     const configuredKeys = new Set([...merged.resolved].filter(isSet).map(([key]) => key))
     const config = { ...built, configuredKeys }
     const notices = [...config.notices, ...initialAclNotices(config.properties)]
-    const registryListener = parseRegistryListener(config.properties, config.roles.broker, notices)
+    const registryListener = parseRegistryListener(config, notices)
+    const proxyListener = parseServiceListener(proxyService, config, notices)
     const { variables } = merged.fromEnvironment
-    const base = { ...config, registryListener, notices }
+    const base = { ...config, registryListener, proxyListener, notices }
     const complete = hasJvmOptions(variables) ? applyJvmOptions(base, variables) : base
     const consoleNotices: ConfigNotice[] = []
     parseConsoleConfig(complete, consoleNotices)
@@ -185,7 +193,7 @@ const hasJvmOptions = (variables: Environment): boolean =>
     name => allOptionVariables.includes(name) || /^(?:KAFKA_)?(?:JMX|LOG4J)_/.test(name),
   )
 
-type BaseConfig = Omit<ServerConfig, 'registryListener'>
+type BaseConfig = Omit<ServerConfig, 'registryListener' | 'proxyListener'>
 
 function buildConfig(sources: ConfigSources, merged: MergedSources): BaseConfig {
   const { given, fromEnvironment, areListenersDerived, isHttpGiven, givenId, notices } =

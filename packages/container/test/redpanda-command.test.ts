@@ -36,11 +36,30 @@ test('redpanda start sets listeners and broker settings, and warns about other o
     nodeListener: { host: '127.0.0.1', port: 33_146 },
   })
   expect(config.properties.get('log.retention.ms')).toBe('-1')
-  expect(command.notices[0].fields.options).toEqual([
-    '--overprovisioned',
-    '--pandaproxy-addr',
-    'enable_sasl',
-  ])
+  expect(command.notices[0].fields.options).toEqual(['--overprovisioned', 'enable_sasl'])
+})
+
+const proxyApi = '--set pandaproxy.pandaproxy_api'
+test.each([
+  ['', {}, undefined],
+  [
+    '--pandaproxy-addr a://:8082,b://127.0.0.1:18082',
+    {},
+    'http://0.0.0.0:8082,http://127.0.0.1:18082',
+  ],
+  ['', { REDPANDA_PANDAPROXY_ADDRESS: 'broker' }, 'http://broker:8082'],
+  [`${proxyApi}[0].address=::1 ${proxyApi}[0].port=1`, {}, 'http://[::1]:1'],
+  [`${proxyApi}=[{address: a, port: 1}, {"port":2,"address":"b"}]`, {}, 'http://a:1,http://b:2'],
+  [`${proxyApi}[0].port=1 --pandaproxy-addr :2`, {}, 'http://0.0.0.0:2'],
+])('redpanda start %s with %j serves the REST proxy at %s', (options, environment, urls) => {
+  const command = translate(options, environment)
+  expect(loadConfig(command).properties.get('rest.proxy.listener')).toBe(urls)
+  expect(command.notices).toEqual([])
+})
+
+test('a proxy listener with authentication does not become an open one', () => {
+  const option = `${proxyApi}=[{address: a, port: 1, authentication_method: http_basic}]`
+  expect(() => translate(option)).toThrow('is a security setting')
 })
 
 test.each([

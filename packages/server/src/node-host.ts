@@ -33,6 +33,7 @@ import type { Ballast } from '@trimaran/storage/ballast'
 import { openFileLimit, openSegmentFileLimit } from '@trimaran/runtime/open-file-limit'
 import { Readiness } from './readiness/readiness.ts'
 import type { NodeRegistry } from './registry/node-registry.ts'
+import type { NodeProxy } from './rest-proxy/node-proxy.ts'
 import { openCopyGuard, type CopyGuardHandle } from './copy-detection/open-copy-guard.ts'
 import type { PeerLinks } from '@trimaran/transport/rpc/peer-links'
 import { ThreadPool } from '@trimaran/runtime/threads/thread-pool'
@@ -149,6 +150,7 @@ export class NodeHost {
   #readiness: Readiness | null = null
   #inProcessRequests: InProcessRequests | null = null
   #registry: NodeRegistry | null = null
+  #proxy: NodeProxy | null = null
   #objectStore: ObjectStore | undefined
   #sourceStore: ObjectStore | undefined
 
@@ -162,10 +164,18 @@ export class NodeHost {
       host.#objectStore = store && (options.wrapObjectStore?.(store) ?? store)
       const source = config.objectStore?.source
       if (source) host.#sourceStore = await openStore(source, options)
-      if (config.registryListener === null) return host
-      const { openRegistry } = await import('./registry/node-registry.ts')
-      const context = { config, host, logEvent: namedLogger(logEvent, 'registry') }
-      host.#registry = await openRegistry({ ...context, metrics: host.#metrics })
+      const context = { config, host, metrics: host.#metrics }
+      if (config.registryListener !== null) {
+        const { openRegistry } = await import('./registry/node-registry.ts')
+        host.#registry = await openRegistry({
+          ...context,
+          logEvent: namedLogger(logEvent, 'registry'),
+        })
+      }
+      if (config.proxyListener !== null) {
+        const { openProxy } = await import('./rest-proxy/node-proxy.ts')
+        host.#proxy = await openProxy({ ...context, logEvent: namedLogger(logEvent, 'network') })
+      }
       return host
     } catch (error) {
       await host.kill()
@@ -307,7 +317,12 @@ export class NodeHost {
     return this.#registry
   }
 
-  /** Handles Kafka requests from consoles and schema registries. */
+  /** Null unless `config.proxyListener` is set. It opens and closes with the host. */
+  get proxy(): NodeProxy | null {
+    return this.#proxy
+  }
+
+  /** Handles Kafka requests from consoles, schema registries and REST proxies. */
   get inProcessRequests(): InProcessRequests {
     const image = () => this.#node?.image ?? emptyImage
     return (this.#inProcessRequests ??= new InProcessRequests(
@@ -454,7 +469,8 @@ export class NodeHost {
   #watchTlsConfigs(node: ClusterNode): void {
     const { config, logEvent } = this.#options
     const { tls } = this.#listener
-    for (const stores of [tls, this.#links.authenticator, this.#registry?.stores ?? null])
+    const services = [this.#registry, this.#proxy].map(each => each?.stores ?? null)
+    for (const stores of [tls, this.#links.authenticator, ...services])
       if (stores !== null)
         void watchDynamicTlsConfig(
           configTargetWithProviders(stores, config.properties, logEvent),
@@ -474,6 +490,7 @@ export class NodeHost {
     this.#options.onProgress?.('closing connections and stores')
     await this.#objectStore?.close()
     await this.#sourceStore?.close()
+    await this.#proxy?.close()
     await this.#registry?.close()
     this.#threads.close()
     this.#zeroCopy.disable()
@@ -501,6 +518,7 @@ export class NodeHost {
     this.#listener.destroy()
     this.#stopMetrics()
     await Promise.all([
+      this.#proxy?.close(),
       this.#registry?.close(),
       this.#objectStore?.close(),
       this.#sourceStore?.close(),

@@ -6,7 +6,7 @@ import { type HostPort, isWildcardHost } from '@trimaran/common'
 import { readExporterFile } from '../exporter-file.lazy.ts'
 import { hasHttpTls } from '../security/http-tls.ts'
 import type { ConfigNotice } from '../notices.ts'
-import { registryAddresses } from '../network/registry-listener.ts'
+import { serviceAddresses } from '../network/http-services.ts'
 import { hasSecret } from '../security/secrets.ts'
 import type { ExporterListener, ServerConfig } from '../server-config.ts'
 import type { ExporterFile } from './exporter-file.ts'
@@ -101,7 +101,7 @@ function findProblem(
   config: ServerConfig,
   earlier: readonly HostPort[],
 ): Problem | null {
-  const { httpListener, registryListener, properties } = config
+  const { httpListener, registryListener, proxyListener, properties } = config
   if (httpListener !== null && overlaps(agent, httpListener)) {
     return {
       reason:
@@ -109,8 +109,8 @@ function findProblem(
       hint: 'move http.listener to another port to serve only /metrics on this one',
     }
   }
-  const registry = registryListener === null ? [] : registryAddresses(registryListener)
-  const taken = [...config.listeners, config.nodeListener, ...registry, ...earlier]
+  const services = [registryListener, proxyListener].flatMap(serviceAddresses)
+  const taken = [...config.listeners, config.nodeListener, ...services, ...earlier]
   if (taken.some(address => overlaps(agent, address)))
     return { reason: 'another listener of this node has this port' }
   const { path, file } = agent

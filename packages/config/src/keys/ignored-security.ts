@@ -12,7 +12,7 @@ import { httpListenerName } from '../security/http-tls.ts'
 import { kindOfKey, normalizeKey, typosMax } from './known-keys.ts'
 import { mappedProtocol } from '../network/listener-protocols.ts'
 import { badConfig, type ConfigNotice } from '../notices.ts'
-import { hasRegistryTls, registryListenerName } from '../network/registry-listener.ts'
+import { tlsServiceNames } from '../network/http-services.ts'
 import { jaasKeyOf } from '../security/sasl-sources.ts'
 import type { MechanismConfig, SaslListenerConfig } from '../security/sasl.ts'
 
@@ -56,7 +56,7 @@ export function checkIgnoredSecurity(
   kafkaListeners: Listeners,
 ): ConfigNotice[] {
   const securityProtocols = new Map(kafkaListeners.securityProtocols)
-  if (hasRegistryTls(properties)) securityProtocols.set(registryListenerName, 'SASL_SSL')
+  for (const name of tlsServiceNames(properties)) securityProtocols.set(name, 'SASL_SSL')
   const listeners = { ...kafkaListeners, securityProtocols }
   const restrictions = [
     ...missingRestrictions(properties, listeners),

@@ -3,7 +3,7 @@ import type { Environment } from '../sources/environment.ts'
 import { hasHttpTls, httpListenerName } from './http-tls.ts'
 import type { ListenerProtocols } from '../network/listener-protocols.ts'
 import { badConfig, type ConfigNotice } from '../notices.ts'
-import { hasRegistryTls, registryListenerName } from '../network/registry-listener.ts'
+import { tlsServiceNames } from '../network/http-services.ts'
 
 /** Strimzi's builder names the same principals. It only attaches the token, for its authorizers. */
 const builtInPrincipalBuilders = [
@@ -42,10 +42,10 @@ export function checkTlsKeys(
   { securityProtocols: kafkaProtocols, isSecured }: ListenerProtocols,
 ): readonly ConfigNotice[] {
   const securityProtocols = new Map(kafkaProtocols)
-  // The HTTP and registry ports count as SASL_SSL listeners, because they too ignore
+  // The HTTP, registry and proxy ports count as SASL_SSL listeners, because they too ignore
   // `ssl.client.auth` without a listener prefix.
   if (hasHttpTls(properties)) securityProtocols.set(httpListenerName, 'SASL_SSL')
-  if (hasRegistryTls(properties)) securityProtocols.set(registryListenerName, 'SASL_SSL')
+  for (const name of tlsServiceNames(properties)) securityProtocols.set(name, 'SASL_SSL')
   const protocols = [...securityProtocols.values()]
   const hasLinkTls = ['accept', 'require'].includes(properties.get('node.link.security') ?? '')
   const unused: string[] = []

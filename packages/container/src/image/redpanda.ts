@@ -3,6 +3,7 @@
  * is also that image's default, so it applies to a service that has only Redpanda's settings.
  */
 import { existsSync } from 'node:fs'
+import { isIPv6 } from 'node:net'
 import { basename, join } from 'node:path'
 import { isWildcardHost } from '@trimaran/common'
 import { UsageError } from '@trimaran/common/tool'
@@ -20,7 +21,7 @@ export interface TranslatedCommand {
 
 type Option = readonly [name: string, value: string]
 
-const [kafkaPort, rpcPort, registryPort] = [9092, 33_145, 8081]
+const [kafkaPort, rpcPort, registryPort, proxyPort] = [9092, 33_145, 8081, 8082]
 const migrationHint =
   'remove the redpanda command, and configure the node with KAFKA_LISTENERS and the other KAFKA_* variables'
 const securedMigrationHint =
@@ -34,6 +35,7 @@ const addressOptions = {
   '--advertise-rpc-addr': ['REDPANDA_ADVERTISE_RPC_ADDRESS', rpcPort],
   '--seeds': ['REDPANDA_SEEDS', rpcPort],
   '--schema-registry-addr': ['REDPANDA_SCHEMA_REGISTRY_ADDRESS', registryPort],
+  '--pandaproxy-addr': ['REDPANDA_PANDAPROXY_ADDRESS', proxyPort],
 } as const
 
 const kafkaKeys: ReadonlyMap<string, string> = new Map([
@@ -59,6 +61,7 @@ const securityPattern =
  */
 const untranslatable = /^(?:--config$|redpanda$|(?:advertised_)?kafka_api|rpc_server|seed_servers)/
 const registryProperties = /^schema_registry(?:$|\.schema_registry_api)/
+const proxyProperty = /^pandaproxy\.pandaproxy_api(?:\[(\d+)\])?(?:\.(address|port|name))?$/
 const configFiles = ['etc/redpanda/redpanda.yaml', 'etc/redpanda/.bootstrap.yaml']
 const dataVolume = 'var/lib/redpanda/data'
 
@@ -139,6 +142,9 @@ function parseAddresses(
     })
 }
 
+const formatUrls = (addresses: readonly Address[]): string =>
+  [...new Set(addresses.map(({ host, port }) => `http://${host || '0.0.0.0'}:${port}`))].join(',')
+
 function translateAddresses(
   options: readonly Option[],
   environment: EnvironmentVariables,
@@ -178,15 +184,49 @@ function translateRegistry(
   environment: EnvironmentVariables,
 ): Pick<TranslatedCommand, 'overrides' | 'defaultRegistryPort'> {
   const key = 'schema.registry.listener'
-  const urls = parseAddresses('--schema-registry-addr', options, environment).map(
-    ({ host, port }) => `http://${host || '0.0.0.0'}:${port}`,
-  )
-  if (urls.length > 0)
-    return { overrides: { [key]: [...new Set(urls)].join(',') }, defaultRegistryPort: null }
+  const urls = formatUrls(parseAddresses('--schema-registry-addr', options, environment))
+  if (urls !== '') return { overrides: { [key]: urls }, defaultRegistryPort: null }
   // Redpanda's `schema_registry` properties are not translated. If any is set, serve no default
   // registry, because it could bind a wider address than they specify.
   const hasProperties = options.some(([name]) => registryProperties.test(name))
   return { overrides: {}, defaultRegistryPort: hasProperties ? null : registryPort }
+}
+
+/**
+ * Converts `--set pandaproxy.pandaproxy_api`, the property in Redpanda's config file, to the
+ * equivalent options. It is set as a list of objects, or one field at a time.
+ */
+function proxyPropertyOptions(options: readonly Option[]): Option[] {
+  const listeners = new Map<number, Record<string, string>>()
+  const set = (index: number, field: string, value: string): unknown =>
+    listeners.set(index, { ...listeners.get(index), [field]: value })
+  for (const [name, value] of options) {
+    const [matched, first = 0, field] = proxyProperty.exec(name) ?? []
+    if (matched === undefined) continue
+    if (field !== undefined) set(Number(first), field, value)
+    else
+      for (const [index, object] of (value.match(/\{[^{}]*\}/g) ?? []).entries())
+        for (const [, key = '', text = ''] of object.matchAll(/(\w+)["']? *: *["']?([^"', }]+)/g))
+          set(Number(first) + index, key, text)
+  }
+  return [...listeners.values()].map(({ address = '', port = proxyPort }) => [
+    '--pandaproxy-addr',
+    `${isIPv6(address) ? `[${address}]` : address}:${port}`,
+  ])
+}
+
+/** Redpanda serves its proxy by default, but a port that accepts records needs consent here. */
+function translateProxy(
+  options: readonly Option[],
+  environment: EnvironmentVariables,
+): TranslatedCommand['overrides'] {
+  const given = parseAddresses('--pandaproxy-addr', options, environment)
+  const urls = formatUrls(
+    given.length > 0
+      ? given
+      : parseAddresses('--pandaproxy-addr', proxyPropertyOptions(options), {}),
+  )
+  return urls === '' ? {} : { 'rest.proxy.listener': urls }
 }
 
 /**
@@ -225,10 +265,12 @@ export function translateRedpanda(
   root = '/',
 ): TranslatedCommand {
   const options = parseOptions(args)
-  const ignored = options.filter(
+  const others = options.filter(
     ([name]) => !kafkaKeys.has(name) && !Object.hasOwn(addressOptions, name),
   )
-  rejectUnsafe(ignored, environment, root)
+  // A proxy listener's properties can include its authentication.
+  rejectUnsafe(others, environment, root)
+  const ignored = others.filter(option => proxyPropertyOptions([option]).length === 0)
   const { overrides, defaults } = translateAddresses(options, environment)
   const registry = translateRegistry(options, environment)
   const mapped = options.flatMap(([name, value]) => {
@@ -240,11 +282,16 @@ export function translateRedpanda(
     message: 'Redpanda options without an equivalent are ignored',
     fields: {
       options: ignored.map(([name]) => name),
-      hint: "Redpanda's HTTP proxy and admin API are not served",
+      hint: "Redpanda's admin API is not served",
     },
   }
   return {
-    overrides: { ...overrides, ...registry.overrides, ...Object.fromEntries(mapped) },
+    overrides: {
+      ...overrides,
+      ...registry.overrides,
+      ...translateProxy(options, environment),
+      ...Object.fromEntries(mapped),
+    },
     defaults,
     defaultRegistryPort: registry.defaultRegistryPort,
     notices: ignored.length === 0 ? [] : [notice],

@@ -69,6 +69,9 @@ remote.log.format.upgrade.enable | boolean | false | R |  | On controllers: upgr
 remote.log.recovery.point.ms | long | 600000 | R | >=1 | Target age of the oldest change that cannot yet be restored from tiered storage.
 replaced.log.dir.ids | list |  | R |  | Ids of log directories whose data is gone for good. Their replicas start empty and are replicated again.
 restored.log.dir.ids | list |  | R |  | Outdated copies of log directories to use anyway, each as the ID:GENERATION that the node logs. An entry applies only once.
+rest.proxy.allow.plaintext | boolean | false | R |  | Lets an http:// REST proxy on a network address take the passwords and tokens of a SASL_SSL listener, as behind a TLS proxy.
+rest.proxy.auth.listener.name | string | null | R |  | Kafka listener whose authentication the REST proxy applies. Defaults to one that requires authentication, if there is one.
+rest.proxy.listener | string | null | R |  | The http://host:port or https://host:port on which to produce over HTTP, or a comma-separated list with one scheme. It is disabled if this is not set.
 schema.registry.allow.plaintext | boolean | false | R |  | Lets an http:// schema registry on a network address take the passwords and tokens of a SASL_SSL listener, as behind a TLS proxy.
 schema.registry.auth.listener.name | string | null | R |  | Kafka listener whose authentication the schema registry applies. Defaults to one that requires authentication, if there is one.
 schema.registry.listener | string | null | R |  | The http://host:port or https://host:port of the built-in schema registry, or a comma-separated list with one scheme. It is disabled if this is not set.

@@ -4,13 +4,15 @@
  */
 import type { LogEvent } from '@trimaran/common'
 import { loadHttpAccess, readAllowedHosts } from '../http/http-access.ts'
+import { proxyService, registryService } from '@trimaran/config/http-services'
 import type { ServerConfig } from '@trimaran/config/server-config'
 import { openLinkAuthenticator } from '@trimaran/transport/link-security/open-authenticator'
 import { isOlderThanPrevious, upgradeAdvice } from '@trimaran/transport/peer-release'
 import { openTlsListeners } from '@trimaran/listener/open-tls-listeners'
 import { systemClock } from '@trimaran/runtime/clock'
 import { readLastRelease } from '../journal/journal-owner.ts'
-import { openRegistryTls } from '../registry/node-registry.ts'
+import { servicePolicy } from '../http-service.lazy.ts'
+import { openServiceTls } from '../http-service/service-server.ts'
 import {
   checkDoorsBeforeStart,
   decideExposure,
@@ -102,10 +104,11 @@ async function loadCredentials(
   const decision = await decideExposure(config)
   const authenticator = await openLinkAuthenticator(config, logEvent, decision.links)
   authenticator?.close()
-  if (config.registryListener !== null) {
+  for (const service of [registryService, proxyService]) {
+    if (config[`${service.name}Listener`] === null) continue
     readAllowedHosts(config)
-    const registryTls = await openRegistryTls(config, logEvent)
-    registryTls?.close()
+    const https = await openServiceTls(config, servicePolicy(config, service), logEvent)
+    https?.close()
   }
   return decision
 }

@@ -7,7 +7,8 @@
  * - Links use a super user's password if the inter-node listeners have no credentials
  *   (`adminPasswords` in the link configuration).
  * - The controller port rejects remote anonymous clients (strangers.ts).
- * - The HTTP port requires `http.token`, and the registry authenticates like a Kafka listener.
+ * - The HTTP port requires `http.token`.
+ * - The registry and the REST proxy authenticate like a Kafka listener.
  *
  * A PLAINTEXT client listener stays open, also if it is the inter-broker listener. It is not a side
  * door: the operator has listed and advertised it, compose files point their tools at it, and
@@ -47,10 +48,15 @@ const doors: readonly Door[] = [
   { id: 'unverified-audience', decide: () => 'refuse' },
   // Client certificates without a trust store. To trust public CAs, name their bundle as the store.
   { id: 'public-client-certificates', decide: () => 'refuse' },
-  // An http:// registry that takes the passwords of a listener with TLS.
+  // An http:// registry or REST proxy that takes the passwords of a listener with TLS.
   {
     id: 'registry-plaintext-passwords',
     optOut: 'schema.registry.allow.plaintext=true',
+    decide: () => 'refuse',
+  },
+  {
+    id: 'proxy-plaintext-passwords',
+    optOut: 'rest.proxy.allow.plaintext=true',
     decide: () => 'refuse',
   },
 ]

@@ -3,6 +3,7 @@
  * sockets from the result and logs it at startup, and `trimaran security check` prints it.
  */
 import { isWildcardHost, type LogEvent } from '@trimaran/common'
+import { proxyService } from '@trimaran/config/http-services'
 import { isLoopbackHost } from '@trimaran/config/listeners'
 import type { ServerConfig } from '@trimaran/config/server-config'
 import { assessConsole, assessExporter, assessHttp } from './http.ts'
@@ -10,7 +11,7 @@ import { assessInterNode, secureLinksHint } from './inter-node.ts'
 import type { LinkSecurity } from '@trimaran/transport/link-security/open-authenticator'
 import { assessKafka } from './kafka.ts'
 import { type Assessment, type SecurityFinding, finding, type Protection } from './protection.ts'
-import { assessRegistry } from '../registry.lazy.ts'
+import { assessHttpService, registryPolicy, servicePolicy } from '../http-service.lazy.ts'
 import { type NodeSocket, type Service, collectSockets } from './sockets.ts'
 
 export interface ExposedSocket extends Omit<NodeSocket, 'services'> {
@@ -71,7 +72,9 @@ function assess(
     case 'console':
       return assessConsole(config)
     case 'registry':
-      return assessRegistry(config, socket)
+      return assessHttpService(config, socket, registryPolicy(config))
+    case 'proxy':
+      return assessHttpService(config, socket, servicePolicy(config, proxyService))
   }
 }
 
@@ -84,7 +87,7 @@ function assess(
 function adjustForLoopback(original: SecurityFinding, { links }: ServerConfig): SecurityFinding[] {
   if (original.id === 'inter-node-open' && !links.isLoopbackOnly) return [original]
   if (original.id === 'unencrypted') return []
-  if (original.id === 'registry-plaintext-passwords') return []
+  if (/^(?:registry|proxy)-plaintext-passwords$/.test(original.id)) return []
   if (/^unverified-|^public-client-certificates$/.test(original.id)) return [original]
   return [original.severity === 'error' ? { ...original, severity: 'warning' } : original]
 }

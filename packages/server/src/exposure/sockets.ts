@@ -3,16 +3,16 @@
  * compiler then requires a case for it in exposure.ts.
  */
 import { parseConsoleConfig } from '@trimaran/config/console-config'
+import { proxyService, registryService, serviceAddresses } from '@trimaran/config/http-services'
 import { httpListenerName } from '@trimaran/config/http-tls'
-import { registryAddresses, registryListenerName } from '@trimaran/config/registry-listener'
 import type { BindAddress } from '@trimaran/runtime/addresses'
 import type { ServerConfig } from '@trimaran/config/server-config'
 
 /** One socket can serve several protocols, each with its own protection. */
-export type Service = 'kafka' | 'inter-node' | 'http' | 'metrics' | 'console' | 'registry'
+export type Service = 'kafka' | 'inter-node' | 'http' | 'metrics' | 'console' | 'registry' | 'proxy'
 
 export interface NodeSocket extends BindAddress {
-  readonly role: 'broker' | 'inter-node' | 'http' | 'metrics' | 'registry'
+  readonly role: 'broker' | 'inter-node' | 'http' | 'metrics' | 'registry' | 'proxy'
   /** The listener name, which selects the settings of the `kafka` service. */
   readonly name: string
   readonly services: readonly Service[]
@@ -25,16 +25,9 @@ export interface NodeSocket extends BindAddress {
 
 export function collectSockets(config: ServerConfig): readonly NodeSocket[] {
   const sockets = [...brokerSockets(config), interNodeSocket(config), ...httpSockets(config)]
-  const { registryListener } = config
-  for (const { host, port } of registryListener ? registryAddresses(registryListener) : []) {
-    sockets.push({
-      host,
-      port,
-      role: 'registry',
-      name: registryListenerName,
-      services: ['registry'],
-    })
-  }
+  for (const { name: role, listenerName: name } of [registryService, proxyService])
+    for (const { host, port } of serviceAddresses(config[`${role}Listener`]))
+      sockets.push({ host, port, role, name, services: [role] })
   for (const { host, port } of config.exporterListeners ?? []) {
     const note = 'not opened if the port is in use'
     sockets.push({ host, port, role: 'metrics', name: 'JMX exporter', services: ['metrics'], note })

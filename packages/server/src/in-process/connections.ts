@@ -1,7 +1,7 @@
 /**
- * The console and the schema registry run in worker threads, and send Kafka requests over message
- * channels instead of sockets. This is the main thread's side of those connections. It executes
- * requests for this node directly, and relays the others over the inter-node links.
+ * The console, the schema registry and the REST proxy run in worker threads, and send Kafka
+ * requests over message channels instead of sockets. This is the main thread's side of those
+ * connections. It executes requests for this node, and relays the others over the inter-node links.
  */
 import {
   type HostPort,

@@ -207,7 +207,7 @@ export class InProcessRequests {
     const { listenerName, principal, isObserver, registryTopic, frame } = request
     const { listeners, securityProtocols } = this.#config
     if (this.#open.size >= requestsMax)
-      return `too many concurrent console and registry requests (the limit is ${requestsMax})`
+      return `too many concurrent console, registry and proxy requests (the limit is ${requestsMax})`
     if (delegationTokenApiKeys.has(((frame[0] ?? 0) << 8) | (frame[1] ?? 0)))
       return 'delegation token requests are not allowed from the console'
     if (registryTopic !== null && !isWithinRegistryScope(frame, registryTopic, this.#image()))

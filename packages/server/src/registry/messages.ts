@@ -1,10 +1,10 @@
 /** Messages between a node's main thread and its schema registry worker. */
 import type { LogEvent } from '@trimaran/common'
-import type { ConsoleConfig } from '@trimaran/config/console-config'
-import type { Account, Login } from '@trimaran/console/environment'
 import type { SchemaQuery, SchemaVerdicts } from '@trimaran/protocol/schema-references'
 import type { RegistryRequest, RegistryResponse } from '@trimaran/registry/exchange'
 import type { Ping, Reply } from '@trimaran/runtime/threads/supervised-worker'
+import type { HttpResponse } from '../http-service/responder.ts'
+import type { LoginCall, LoginResult } from '../http-service/worker-login.ts'
 import type { DialMessage } from '../in-process/dial.ts'
 
 export interface WorkerData {
@@ -13,25 +13,6 @@ export interface WorkerData {
   readonly topic: string
   readonly bootstrapServers: string
 }
-
-export interface LoginCall {
-  readonly kind: 'login'
-  readonly account: Account
-  readonly address: string
-  readonly mechanisms: ConsoleConfig['mechanisms']
-}
-
-export interface VerifiedLogin extends Login {
-  readonly mechanism?: string | undefined
-}
-
-/** A large response, whose UTF-8 body is transferred from the worker. */
-export interface EncodedResponse {
-  readonly status: number
-  readonly body: Uint8Array
-}
-
-export type HttpResponse = RegistryResponse | EncodedResponse
 
 export type Call =
   | { readonly kind: 'request'; readonly request: RegistryRequest }
@@ -44,11 +25,11 @@ export type Call =
 export type Result<Kind extends Call['kind'] = Call['kind']> =
   | RegistryResponse
   | {
-      request: EncodedResponse
+      request: HttpResponse
       clear: null
       status: { exceedsMemory: boolean }
       checkSchemas: { verdicts: SchemaVerdicts }
-      login: VerifiedLogin | null
+      login: LoginResult
     }[Kind]
 
 export type ToWorker = (Call & { readonly id: number }) | Ping

@@ -1,122 +1,22 @@
-/**
- * The registry authenticates its clients as one of the node's Kafka listeners does, so enabling it
- * gives no access to a client that this listener would reject.
- */
+/** Validates the schema registry's settings. */
 import { internalTopics } from '@trimaran/broker'
-import { must, usesSasl, usesTls } from '@trimaran/common'
+import { registryService } from '@trimaran/config/http-services'
 import { badConfig } from '@trimaran/config/notices'
-import {
-  type RegistryListener,
-  registryListenerName,
-  schemasTopicOf,
-} from '@trimaran/config/registry-listener'
-import type { MechanismConfig } from '@trimaran/config/sasl'
+import { schemasTopicOf } from '@trimaran/config/registry-listener'
 import type { ServerConfig } from '@trimaran/config/server-config'
 import { topicNameError } from '@trimaran/controller'
-import { Settings } from '@trimaran/metadata'
-import { listenerTlsSettings, parseClientAuth } from '@trimaran/security/client-auth'
+import { type ServicePolicy, servicePolicy } from '../http-service/policy.ts'
 
-type Properties = ReadonlyMap<string, string>
-
-export interface RegistryPolicy {
-  readonly listener: RegistryListener
+export interface RegistryPolicy extends ServicePolicy {
   readonly topic: string
-  readonly authListenerName: string
-  /** Null without SASL. The principal is then that of the client certificate, or anonymous. */
-  readonly mechanisms: readonly MechanismConfig[] | null
-  /** The node's properties, with the inherited TLS settings under the registry's prefix. */
-  readonly tlsProperties: Properties
-}
-
-const authListenerKey = 'schema.registry.auth.listener.name'
-const tlsPrefix = (listenerName: string): string =>
-  `listener.name.${listenerName.toLowerCase()}.ssl.`
-
-function describeListener({ securityProtocols, properties, links }: ServerConfig, name: string) {
-  const protocol = securityProtocols.get(name) ?? 'PLAINTEXT'
-  const clientAuth = usesTls(protocol)
-    ? parseClientAuth(listenerTlsSettings(properties, name, protocol))
-    : 'none'
-  const isInterBroker = name === links.interBroker.name
-  return { name, clientAuth, hasSasl: usesSasl(protocol), isInterBroker }
-}
-
-function chooseAuthListener(config: ServerConfig): ReturnType<typeof describeListener> {
-  // A SASL listener without a supported mechanism rejects every client.
-  const isClosed = (name: string): boolean => config.sasl.get(name)?.mechanisms.length === 0
-  const listeners = config.listeners
-    .map(({ name }) => describeListener(config, name))
-    .toSorted((a, b) => Number(a.isInterBroker) - Number(b.isInterBroker))
-    .toSorted((a, b) => Number(isClosed(a.name)) - Number(isClosed(b.name)))
-  const configured = new Settings(config.properties).text(authListenerKey)?.toUpperCase() ?? ''
-  const chosen =
-    configured === ''
-      ? (listeners.find(each => each.hasSasl || each.clientAuth === 'required') ?? listeners[0])
-      : listeners.find(({ name }) => name === configured)
-  if (chosen !== undefined) return chosen
-  const names = listeners.map(({ name }) => name).join(', ')
-  throw badConfig(
-    `${authListenerKey}: ${configured} is not one of this node's client listeners (${names})`,
-  )
-}
-
-/**
- * Returns a Kafka listener's TLS settings in `source` under the registry's prefix, except those
- * that `configured` overrides. A store is overridden as a whole, with its type and passwords, but
- * only by another store: without a trust store, the registry would trust every public CA.
- */
-export function inheritedTlsSettings(
-  source: Properties,
-  listenerName: string,
-  configured: Properties,
-): Map<string, string> {
-  const [from, to] = [tlsPrefix(listenerName), tlsPrefix(registryListenerName)]
-  const groupOf = (key: string): string => key.replace(/(\.ssl\.(?:key|trust))(?:store)?\..*/, '$1')
-  const namesStore = (key: string): boolean => /store\.(?:location|key|certificates)$/.test(key)
-  const overridden = new Set(
-    [...configured].flatMap(([key, value]) => (value && namesStore(key) ? groupOf(key) : [])),
-  )
-  return new Map(
-    [...source]
-      .filter(([key]) => key.startsWith(from))
-      .map(([key, value]) => [to + key.slice(from.length), value] as const)
-      .filter(([key]) => !configured.get(key) && !overridden.has(groupOf(key))),
-  )
 }
 
 /** Throws BAD_CONFIG. */
 export function registryPolicy(config: ServerConfig): RegistryPolicy {
-  const { properties } = config
-  const listener = must(config.registryListener, 'the schema registry is disabled')
-  const topic = schemasTopicOf(properties)
+  const topic = schemasTopicOf(config.properties)
   const problem = internalTopics.has(topic)
     ? `${topic} is an internal topic`
     : topicNameError(topic)
   if (problem !== null) throw badConfig(`schema.registry.topic: ${problem}`)
-  if (listener.hasTls && config.securityProtocols.has(registryListenerName)) {
-    throw badConfig(
-      `schema.registry.listener: the registry would share ${tlsPrefix(registryListenerName)}* ` +
-        `with listener ${registryListenerName}; rename the Kafka listener`,
-    )
-  }
-  const { name, hasSasl, clientAuth } = chooseAuthListener(config)
-  if (clientAuth === 'required' && !listener.hasTls) {
-    throw badConfig(
-      `schema.registry.listener: listener ${name} requires client certificates, so the registry ` +
-        'does too; use https://',
-    )
-  }
-  const tlsProperties = new Map([
-    ...properties,
-    ...inheritedTlsSettings(properties, name, properties),
-  ])
-  const clientAuthKey = `${tlsPrefix(registryListenerName)}client.auth`
-  tlsProperties.set(clientAuthKey, properties.get(clientAuthKey)?.trim() || clientAuth)
-  return {
-    listener,
-    topic,
-    authListenerName: name,
-    mechanisms: hasSasl ? (config.sasl.get(name)?.mechanisms ?? []) : null,
-    tlsProperties,
-  }
+  return { ...servicePolicy(config, registryService), topic }
 }

@@ -2,9 +2,9 @@
 import type { Worker } from 'node:worker_threads'
 import type { LogEvent } from '@trimaran/common'
 import { SupervisedWorker, workerFailureFields } from '@trimaran/runtime/threads/supervised-worker'
+import { internalError } from '../http-service/responder.ts'
 import type { DialMessage } from '../in-process/dial.ts'
 import type { Call, Notification, Result } from './messages.ts'
-import { internalError } from './responder.ts'
 
 /**
  * The delay before a failed worker is replaced. A new worker reloads all schemas, so a request that

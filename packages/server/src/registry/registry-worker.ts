@@ -1,14 +1,7 @@
 /** The schema registry's worker thread. A slow schema or a crash does not affect the broker. */
 import { parentPort, workerData } from 'node:worker_threads'
-import {
-  type HostPort,
-  type LogEvent,
-  isProgrammingError,
-  must,
-  programmingErrorFields,
-} from '@trimaran/common'
+import { type LogEvent, must, programmingErrorFields } from '@trimaran/common'
 import { markTransferable, transferList } from '@trimaran/common/owned-bytes'
-import type { Login } from '@trimaran/console/environment'
 import {
   errorResponse,
   type RegistryResponse,
@@ -16,17 +9,11 @@ import {
   responseTooLargeMessage,
 } from '@trimaran/registry/exchange'
 import { Registry } from '@trimaran/registry/registry'
+import type { HttpResponse } from '../http-service/responder.ts'
+import { logIn } from '../http-service/worker-login.ts'
 import { type Caller, connect, lowerThreadPriority } from '../in-process/dial.ts'
 import { limitWorkerGarbage } from '../in-process/worker-memory.ts'
-import type {
-  Call,
-  FromWorker,
-  HttpResponse,
-  LoginCall,
-  Result,
-  ToWorker,
-  WorkerData,
-} from './messages.ts'
+import type { Call, FromWorker, Result, ToWorker, WorkerData } from './messages.ts'
 
 const { topic, bootstrapServers, budgetBytes } = workerData as WorkerData
 const parent = must(parentPort, 'the schema registry must run in a worker thread')
@@ -84,36 +71,21 @@ function reply(id: number, result: Result): void {
   send({ kind: 'result', id, result }, ...(typeof body === 'string' ? [] : [body]))
 }
 
-async function logIn({ account, address, mechanisms }: LoginCall): Promise<Result<'login'>> {
-  const { verifyPassword } = await import('@trimaran/console/password-login')
-  const logins: Login[] = []
-  const caller = { principal: null, address, ceiling: [], isBackgroundPoller: false }
-  const dial = async (to: HostPort) => connect(to, caller, login => logins.push(login))
-  const security = await verifyPassword({ bootstrapServers, dial }, mechanisms, account)
-  const [login = null] = logins
-  return security && login && { ...login, mechanism: security.sasl?.mechanism }
-}
-
 async function execute(call: Call): Promise<Result> {
+  if (call.kind === 'login')
+    return logIn({ title: 'schema registry', bootstrapServers, logEvent }, call)
   try {
     if (call.kind === 'request') return encode(await registry.handle(call.request))
-    if (call.kind === 'login') return await logIn(call)
     if (call.kind === 'status') return { exceedsMemory: registry.exceedsMemory }
     if (call.kind === 'checkSchemas') return { verdicts: await registry.checkSchemas(call.queries) }
     await registry.clear()
     return null
   } catch (err) {
-    // A login fails like this if the node is overloaded or not serving, and the client retries.
-    if (call.kind === 'login' && !isProgrammingError(err))
-      logEvent('warn', 'schema registry cannot reach a broker', { reason: String(err) })
-    else
-      logEvent('error', 'schema registry request failed', {
-        call: call.kind,
-        ...programmingErrorFields('the schema registry', err),
-      })
-    // The details of a failed login must not reach an unauthenticated client.
-    const message = call.kind === 'login' ? 'Authentication is unavailable. Retry.' : String(err)
-    return errorResponse(50_001, message)
+    logEvent('error', 'schema registry request failed', {
+      call: call.kind,
+      ...programmingErrorFields('the schema registry', err),
+    })
+    return errorResponse(50_001, String(err))
   }
 }
 

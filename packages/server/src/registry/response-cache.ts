@@ -1,5 +1,5 @@
 import type { RegistryResponse } from '@trimaran/registry/exchange'
-import type { HttpResponse } from './messages.ts'
+import type { HttpResponse } from '../http-service/responder.ts'
 
 /** The cache size in characters: enough for thousands of typical schemas, in at most 16 MiB. */
 const charsMax = 8 << 20

@@ -1,9 +1,6 @@
 /** Authorizes and executes the registry requests of HTTP clients and of the console. */
-import { setTimeout as sleep } from 'node:timers/promises'
 import { Worker } from 'node:worker_threads'
 import { must, siblingModuleUrl } from '@trimaran/common'
-import { registryListenerName } from '@trimaran/config/registry-listener'
-import type { Identity } from '@trimaran/console/environment'
 import { isWithinPermissionLimit, permissionText } from '@trimaran/console/permissions'
 import { RateLimitedLogger } from '@trimaran/listener/rate-limited-logger'
 import { aclOperations, type Authorizer, resourceTypes } from '@trimaran/protocol'
@@ -13,10 +10,12 @@ import {
   type RegistryResponse,
   requiredOperation,
 } from '@trimaran/registry/exchange'
+import { isReady, waitUntilReady } from '../http-service/request-guard.ts'
+import type { HttpResponse } from '../http-service/responder.ts'
 import { formatAddress, serveConnection } from '../in-process/connections.ts'
+import type { RegistryIdentity } from '../in-process/registry-transport.ts'
 import { workerResourceLimits } from '../in-process/worker-memory.ts'
-import { requestDelayMaxMs } from '../node/request-gate.ts'
-import type { HttpResponse, WorkerData } from './messages.ts'
+import type { WorkerData } from './messages.ts'
 import type { RegistryContext } from './node-registry.ts'
 import { RegistryThread } from './registry-thread.ts'
 import { ResponseCache } from './response-cache.ts'
@@ -26,13 +25,6 @@ import { ResponseCache } from './response-cache.ts'
  * whatever the topic has: up to 64 MB of schema text, which takes up to 128 MB as strings.
  */
 const heapMbMax = 512
-const readyPollMs = 25
-
-/**
- * The user of a request. `ceiling` is an upper bound on their permissions, which applies in
- * addition to the ACLs; null means no bound.
- */
-export type RegistryIdentity = Pick<Identity, 'principal' | 'address' | 'ceiling'>
 
 function createThread(context: RegistryContext, onInvalidate: () => void): RegistryThread {
   const { config, host, policy, logEvent } = context
@@ -90,36 +82,14 @@ export class RegistryService {
     })
   }
 
-  /**
-   * True once the broker has started serving clients, until the registry is closed. Before that,
-   * its copy of the users and ACLs may be stale, so no request may be authorized.
-   */
   get isReady(): boolean {
-    const hasBeenUnfenced = this.#context.host.node?.hasBeenAdmitted === true
-    return hasBeenUnfenced && !this.#context.closed.aborted
-  }
-
-  /**
-   * Waits up to `requestDelayMaxMs` for the broker to start serving, as the Kafka listeners do.
-   * Returns null once it is serving, and otherwise the error response to send.
-   */
-  async waitUntilReady(): Promise<RegistryResponse | null> {
-    for (let waitedMs = 0; !this.isReady; waitedMs += readyPollMs) {
-      if (this.#context.closed.aborted) return errorResponse(50_001, 'This node has stopped.')
-      if (waitedMs >= requestDelayMaxMs)
-        return errorResponse(
-          50_001,
-          'This node is waiting for the controller. Retry, or start a majority of the voters.',
-        )
-      await sleep(readyPollMs)
-    }
-    return null
+    return isReady(this.#context)
   }
 
   async request(identity: RegistryIdentity, request: RegistryRequest): Promise<RegistryResponse> {
     const { method, url } = request
     const { status, body } =
-      (await this.waitUntilReady()) ??
+      (await waitUntilReady(this.#context)) ??
       this.authorize(identity, method, url) ??
       this.cached(method, url) ??
       (await this.execute(request))
@@ -131,7 +101,7 @@ export class RegistryService {
    */
   authorize(identity: RegistryIdentity, method: string, url: string): RegistryResponse | null {
     const { principal, address, ceiling } = identity
-    const { topic } = this.#context.policy
+    const { topic, service } = this.#context.policy
     const operation = requiredOperation(method, url)
     const permission = [operation, 'topic', topic] as const
     const decision = this.#authorizer()?.decide({
@@ -144,7 +114,7 @@ export class RegistryService {
     if (isWithinPermissionLimit(ceiling, permission) && (decision?.isAllowed ?? true)) return null
     const missing = permissionText(permission)
     const fields = { principal, remoteAddress: address, missing }
-    this.#logger.warn('schema registry request denied', registryListenerName, fields)
+    this.#logger.warn('schema registry request denied', service.listenerName, fields)
     return errorResponse(40_301, `${principal} is not authorized: this requires ${missing}.`)
   }
 
@@ -160,7 +130,8 @@ export class RegistryService {
   }
 
   async clear(): Promise<void> {
-    const failure = (await this.waitUntilReady()) ?? (await this.thread.call({ kind: 'clear' }))
+    const failure =
+      (await waitUntilReady(this.#context)) ?? (await this.thread.call({ kind: 'clear' }))
     this.#cache.clear()
     if (failure !== null) throw new Error(`cannot clear the schema registry: ${failure.body}`)
   }

@@ -1,7 +1,8 @@
+import { registryService } from '@trimaran/config/http-services'
 import { loadConfig } from '@trimaran/config/server-config'
 import { expect, test } from 'vitest'
 import { checkExposure } from '../../src/exposure/check.ts'
-import { inheritedTlsSettings } from '../../src/registry/policy.ts'
+import { inheritedTlsSettings } from '../../src/http-service/policy.ts'
 import { configOf, mutualTls, withProtocol } from './support.ts'
 
 const key = 'schema.registry.listener'
@@ -124,7 +125,12 @@ test.for([
 
 test("the registry's own key store replaces the inherited one as a whole", () => {
   const own = new Map([['listener.name.registry.ssl.keystore.location', 'registry.p12']])
-  const inherited = inheritedTlsSettings(new Map(Object.entries(mutualTls)), 'CLIENT', own)
+  const inherited = inheritedTlsSettings(
+    new Map(Object.entries(mutualTls)),
+    'CLIENT',
+    own,
+    registryService,
+  )
   expect([...inherited.keys()].map(name => name.split('registry.ssl.')[1])).toEqual([
     'client.auth',
     'truststore.type',

@@ -2,7 +2,7 @@ import { once } from 'node:events'
 import { connect } from 'node:net'
 import { text } from 'node:stream/consumers'
 import { afterAll, expect, onTestFinished, test, vi } from 'vitest'
-import { Responder } from '../../src/registry/responder.ts'
+import { Responder } from '../../src/http-service/responder.ts'
 import { call, codeOf, eventually, openHost, start } from './support.ts'
 
 vi.setConfig({ testTimeout: 60_000 })

@@ -4,10 +4,10 @@ import https from 'node:https'
 import net from 'node:net'
 import { setTimeout as sleep } from 'node:timers/promises'
 import tls from 'node:tls'
-import { MetricsRegistry } from '@trimaran/common/metrics'
+import { bean, MetricsRegistry } from '@trimaran/common/metrics'
 import { createCertificateAuthority, issueCertificate } from '@trimaran/security/test-certificates'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { Responder } from '../../src/registry/responder.ts'
+import { Responder } from '../../src/http-service/responder.ts'
 
 vi.setConfig({ testTimeout: 60_000 })
 const host = '127.0.0.1'
@@ -18,7 +18,9 @@ const large = Buffer.alloc(48 << 20, 'schema ')
 
 async function serve({ hasTls = false, timeoutMs = 0, body = large } = {}) {
   const clock = { nowMs: 0 }
-  const responder = new Responder(new MetricsRegistry(), 0, () => clock.nowMs)
+  const requests = bean('trimaran', 'Test', 'Requests', 'Requests')
+  const style = { contentType: 'application/json', requests }
+  const responder = new Responder(new MetricsRegistry(), style, 0, () => clock.nowMs)
   const server = hasTls ? https.createServer({ key, cert }) : http.createServer()
   const sockets = []
   server.setTimeout(timeoutMs).on('request', (request, response) => {

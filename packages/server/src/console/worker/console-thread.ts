@@ -15,15 +15,9 @@ import { schemasTopicOf } from '@trimaran/config/registry-listener'
 import { SupervisedWorker, workerFailureFields } from '@trimaran/runtime/threads/supervised-worker'
 import type { ConsoleNode } from '../lazy-console.ts'
 import { anyBroker, formatAddress, serveConnection } from '../../in-process/connections.ts'
+import type { RegistryMessage } from '../../in-process/registry-transport.ts'
 import { workerResourceLimits } from '../../in-process/worker-memory.ts'
-import type {
-  BodyChunk,
-  Notification,
-  ResponseHead,
-  RegistryMessage,
-  ToWorker,
-  WorkerData,
-} from './messages.ts'
+import type { BodyChunk, Notification, ResponseHead, ToWorker, WorkerData } from './messages.ts'
 
 const defaultIdleMs = 15 * 60_000
 const idleCheckIntervalMs = 5000

@@ -2,17 +2,15 @@
  * The console's worker thread. An infinite loop or an unhandled error here terminates only this
  * thread.
  */
-import { once } from 'node:events'
-import { MessageChannel, type MessagePort, parentPort, workerData } from 'node:worker_threads'
+import { type MessagePort, parentPort, workerData } from 'node:worker_threads'
 import { assets } from '@trimaran/console/assets'
 import { isBuffered, type HttpRequest } from '@trimaran/console/http-messages'
 import type { Identity, Login } from '@trimaran/console/environment'
 import { verifyPassword } from '@trimaran/console/password-login'
 import { Router } from '@trimaran/console/router'
-import { type HostPort, must, transferList, unexpectedErrorFields } from '@trimaran/common'
-import type { RegistryResponse } from '@trimaran/registry/exchange'
-import { RegistryClientError, type RegistryTransport } from '@trimaran/registry/rest-client'
+import { type HostPort, must, unexpectedErrorFields } from '@trimaran/common'
 import { connect, lowerThreadPriority } from '../../in-process/dial.ts'
+import { registryTransport } from '../../in-process/registry-transport.ts'
 import { limitWorkerGarbage, shedLoadAboveBudget } from '../../in-process/worker-memory.ts'
 import type { BodyChunk, FromWorker, ResponseHead, ToWorker, WorkerData } from './messages.ts'
 
@@ -30,26 +28,6 @@ const pollerIdentity: Identity = {
   principal: 'User:trimaran-console',
   address: '127.0.0.1',
   ceiling: null,
-}
-
-function registryTransport({ principal, address, ceiling }: Identity): RegistryTransport {
-  const identity = { principal, address, ceiling }
-  return async (request, signal) => {
-    const { port1: responses, port2: port } = new MessageChannel()
-    parent.postMessage(
-      { kind: 'registry', identity, request, port } satisfies FromWorker,
-      transferList(port),
-    )
-    try {
-      const [response] = await once(responses, 'message', { signal })
-      return response as RegistryResponse
-    } catch (error) {
-      if (signal?.aborted !== true) throw error
-      throw new RegistryClientError('unreachable', 'the request to the schema registry timed out')
-    } finally {
-      responses.close()
-    }
-  }
 }
 
 const router = new Router({

@@ -8,10 +8,9 @@ import type { HttpRequest, HttpResponse } from '@trimaran/console/http-messages'
 import type { SessionStore, AuthPolicy } from '@trimaran/console/environment'
 import type { ConsoleSettings } from '@trimaran/console/route'
 import type { ConsoleConfig } from '@trimaran/config/console-config'
-import type { RegistryRequest } from '@trimaran/registry/exchange'
 import type { Ping, Reply } from '@trimaran/runtime/threads/supervised-worker'
 import type { DialMessage } from '../../in-process/dial.ts'
-import type { RegistryIdentity } from '../../registry/service.ts'
+import type { RegistryMessage } from '../../in-process/registry-transport.ts'
 
 export interface WorkerData {
   /** The thread's share of the node's memory limit. */
@@ -24,14 +23,6 @@ export interface WorkerData {
   /** The bootstrap address of the console's Kafka clients. */
   readonly bootstrapServers: string
   readonly hasRegistry: boolean
-}
-
-/** A user's request to the node's schema registry. `port` receives the response. */
-export interface RegistryMessage {
-  readonly kind: 'registry'
-  readonly identity: RegistryIdentity
-  readonly request: RegistryRequest
-  readonly port: MessagePort
 }
 
 export type ToWorker =

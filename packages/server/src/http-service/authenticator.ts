@@ -8,10 +8,9 @@ import { LoginThrottle, type LoginSource } from '@trimaran/console/login-throttl
 import { apis, encodeRequest } from '@trimaran/protocol'
 import { errorResponse, type RegistryResponse } from '@trimaran/registry/exchange'
 import { authenticationExchange } from '../in-process/connections.ts'
-import type { LoginCall, VerifiedLogin } from './messages.ts'
-import type { RegistryContext } from './node-registry.ts'
-import type { RegistryThread } from './registry-thread.ts'
 import { overloaded } from './responder.ts'
+import type { ServiceContext } from './service-server.ts'
+import type { LoginCall, LoginResult, VerifiedLogin } from './worker-login.ts'
 
 /**
  * How long a successful authentication is cached, because SCRAM is too slow to run for every
@@ -25,11 +24,14 @@ const verificationsMax = 256
 const verificationsPerAddressMax = 32
 /**
  * Limits the requests that wait for a verification of the same credentials that is already in
- * progress, so that they cannot use up the registry's limit on concurrent requests.
+ * progress, so that they cannot use up the service's limit on concurrent requests.
  */
 const waitersMax = 1024
 
 const invalidCredentials = errorResponse(40_101, 'Authentication failed: invalid credentials.')
+
+/** Verifies a password in the service's worker thread. */
+export type LogIn = (call: LoginCall) => Promise<LoginResult>
 
 type Outcome = VerifiedLogin | RegistryResponse
 
@@ -41,8 +43,8 @@ function evictOldest(cache: Map<string, unknown> | Set<string>): void {
 export class Authenticator {
   /** The values of WWW-Authenticate. */
   readonly challenges: readonly string[]
-  readonly #context: RegistryContext
-  readonly #thread: RegistryThread
+  readonly #context: ServiceContext
+  readonly #logIn: LogIn
   readonly #passwordMechanisms: LoginCall['mechanisms']
   readonly #schemes: readonly string[]
   readonly #throttle = new LoginThrottle()
@@ -54,14 +56,16 @@ export class Authenticator {
   readonly #verifiedKeys = new WeakMap<Socket, string>()
   #waiterCount = 0
 
-  constructor(context: RegistryContext, thread: RegistryThread) {
+  constructor(context: ServiceContext, logIn: LogIn) {
     this.#context = context
-    this.#thread = thread
+    this.#logIn = logIn
     const names = (context.policy.mechanisms ?? []).map(({ name }) => name)
     this.#passwordMechanisms = names.filter(name => name !== 'OAUTHBEARER')
     const schemes = names.map(name => (name === 'OAUTHBEARER' ? 'Bearer' : 'Basic'))
     this.#schemes = schemes.length === 0 ? ['Basic'] : [...new Set(schemes)]
-    this.challenges = this.#schemes.map(scheme => `${scheme} realm="Schema Registry"`)
+    this.challenges = this.#schemes.map(
+      scheme => `${scheme} realm="${context.policy.service.realm}"`,
+    )
   }
 
   async authenticate({ socket, headers }: IncomingMessage, address: string): Promise<Outcome> {
@@ -135,7 +139,7 @@ export class Authenticator {
     try {
       const attempt = this.#throttle.startAttempt(throttleKey, source, Date.now())
       if (attempt.delayMs > 0) await sleep(attempt.delayMs)
-      const outcome = this.#cached(key) ?? this.#remember(key, await this.#thread.call(call))
+      const outcome = this.#cached(key) ?? this.#remember(key, await this.#logIn(call))
       if ('principal' in outcome) attempt.succeeded()
       else if (outcome === invalidCredentials) evictOldest(this.#rejectedKeys.add(key))
       return outcome
@@ -154,7 +158,7 @@ export class Authenticator {
     const context = { config, host, listenerName: policy.authListenerName }
     const exchange = authenticationExchange(context, address, closing.signal)
     const send = (parts: readonly Uint8Array[]) => exchange(Buffer.concat(parts).subarray(4))
-    const header = { correlationId: 0, clientId: 'trimaran-registry' }
+    const header = { correlationId: 0, clientId: `trimaran-${policy.service.name}` }
     const authBytes = Buffer.from(`n,,\x01auth=Bearer ${token}\x01\x01`)
     await send(encodeRequest(apis.saslHandshake, 1, header, { mechanism: 'OAUTHBEARER' }))
     const { login = null } = await send(

@@ -1,11 +1,22 @@
-/** Writes and counts the registry's HTTP responses. */
+/** Writes and counts the HTTP responses of the schema registry or the REST proxy. */
 import type { ServerResponse } from 'node:http'
 import type { Duplex } from 'node:stream'
-import { bean, type Counter, type MetricsRegistry } from '@trimaran/common/metrics'
+import type { Counter, MetricsRegistry } from '@trimaran/common/metrics'
 import { errorResponse, type RegistryResponse } from '@trimaran/registry/exchange'
-import type { HttpResponse } from './messages.ts'
 
-const contentType = 'application/vnd.schemaregistry.v1+json'
+export interface HttpResponse {
+  readonly status: number
+  /** Bytes are UTF-8. A worker transfers a large body in that form. */
+  readonly body: string | Uint8Array
+  readonly retryAfterSeconds?: number
+}
+
+interface ResponseStyle {
+  readonly contentType: string
+  /** The metric that counts responses. */
+  readonly requests: Parameters<MetricsRegistry['counter']>[0]
+}
+
 /**
  * Only responses above this size count toward `unsentBytesMax`. Smaller ones fit in the socket's
  * send buffer, and the connection limit bounds their total.
@@ -20,24 +31,17 @@ const sliceBytes = 64 << 10
 
 export const internalError = errorResponse(
   50_001,
-  "The schema registry failed. Retry the request, and see the node's log for the cause.",
+  "The request failed. Retry it, and see the node's log for the cause.",
 )
-export const overloaded = errorResponse(
-  50_301,
-  'The schema registry has too many requests in progress. Retry later.',
-)
+export const overloaded = {
+  ...errorResponse(50_301, 'This node has too many requests in progress. Retry later.'),
+  retryAfterSeconds: 1,
+}
 const malformed = errorResponse(400, 'The request is not valid HTTP.')
 const parserErrors: Readonly<Record<string, RegistryResponse>> = {
   ERR_HTTP_REQUEST_TIMEOUT: errorResponse(408, 'Timed out while receiving the request.'),
   HPE_HEADER_OVERFLOW: errorResponse(431, 'The URL and headers of the request are too large.'),
 }
-
-const requests = bean(
-  'trimaran',
-  'SchemaRegistry',
-  'Requests',
-  'Requests to the schema registry, by HTTP status',
-)
 
 /** The large responses that one connection has not sent completely. */
 interface Backlog {
@@ -47,21 +51,28 @@ interface Backlog {
 
 export class Responder {
   readonly #metrics: MetricsRegistry
+  readonly #style: ResponseStyle
   readonly #counters: Record<number, Counter> = {}
   readonly #unsentBytesMax: number
   readonly #backlogs = new Map<Duplex, Backlog>()
   readonly #nowMs: () => number
   #unsentBytes = 0
 
-  constructor(metrics: MetricsRegistry, budgetBytes: number, nowMs = () => performance.now()) {
+  constructor(
+    metrics: MetricsRegistry,
+    style: ResponseStyle,
+    budgetBytes: number,
+    nowMs = () => performance.now(),
+  ) {
     this.#nowMs = nowMs
+    this.#style = style
     this.#unsentBytesMax = Math.min(unsentBytesMax, Math.max(budgetBytes / 16, 2 << 20))
     this.#metrics = metrics
     // Create these series at 0, so that a Prometheus rate includes the first increment.
     for (const status of [200, 500]) this.#counter(status)
   }
 
-  send(response: ServerResponse, { status, body }: HttpResponse): void {
+  send(response: ServerResponse, { status, body, retryAfterSeconds }: HttpResponse): void {
     const { socket } = response.req
     if (socket.destroyed) return
     const sizeBytes = Buffer.byteLength(body)
@@ -70,8 +81,9 @@ export class Responder {
     // The client's own earlier response may have been the stalled one.
     if (socket.destroyed) return
     this.#counter(status).add()
+    if (retryAfterSeconds !== undefined) response.setHeader('retry-after', retryAfterSeconds)
     response.writeHead(status, {
-      'content-type': contentType,
+      'content-type': this.#style.contentType,
       'content-length': sizeBytes,
       'x-content-type-options': 'nosniff',
     })
@@ -85,7 +97,7 @@ export class Responder {
       const { status, body } = parserErrors[code] ?? malformed
       this.#counter(status).add()
       socket.write(
-        `HTTP/1.1 ${status} Error\r\ncontent-type: ${contentType}\r\n` +
+        `HTTP/1.1 ${status} Error\r\ncontent-type: ${this.#style.contentType}\r\n` +
           `content-length: ${body.length}\r\nconnection: close\r\n\r\n${body}`,
       )
     }
@@ -147,6 +159,7 @@ export class Responder {
   }
 
   #counter(status: number): Counter {
+    const { requests } = this.#style
     return (this.#counters[status] ??= this.#metrics.counter(requests, { status: String(status) }))
   }
 }

@@ -1,0 +1,27 @@
+/** Messages between a node's main thread and its REST proxy worker. */
+import type { LogEvent } from '@trimaran/common'
+import type { ProxyRequest, ProxyResponse } from '@trimaran/rest-proxy/exchange'
+import type { Ping, Reply } from '@trimaran/runtime/threads/supervised-worker'
+import type { LoginCall, LoginResult } from '../http-service/worker-login.ts'
+import type { DialMessage } from '../in-process/dial.ts'
+import type { RegistryMessage } from '../in-process/registry-transport.ts'
+
+export interface WorkerData {
+  /** The thread's share of the node's memory limit. */
+  readonly budgetBytes: number
+  readonly bootstrapServers: string
+  readonly hasRegistry: boolean
+  readonly createsTopics: boolean
+}
+
+export type Call = { readonly kind: 'request'; readonly request: ProxyRequest } | LoginCall
+export type Result = ProxyResponse | LoginResult
+
+export type ToWorker = (Call & { readonly id: number }) | Ping
+
+export type Notification =
+  | DialMessage
+  | RegistryMessage
+  | { readonly kind: 'log'; readonly event: Parameters<LogEvent> }
+
+export type FromWorker = Notification | Reply<Result>
