@@ -9,7 +9,7 @@ const depthMax = 1000
 const [quote, backslash, comma, colon] = [0x22, 0x5c, 0x2c, 0x3a]
 const [openBrace, closeBrace, openBracket, closeBracket] = [0x7b, 0x7d, 0x5b, 0x5d]
 const end = -1
-const literals = ['true', 'false', 'null'].map(text => Buffer.from(text))
+const literals = ['true', 'false', 'null']
 
 const isDigit = (byte: number): boolean => byte >= 0x30 && byte <= 0x39
 const isSpace = (byte: number): boolean =>
@@ -22,14 +22,19 @@ export class JsonSyntaxError extends Error {
 
 export class JsonScanner {
   readonly #bytes: Buffer
+  readonly #frequentNames: readonly string[]
   #at = 0
   /** How many bytes compaction has removed from the current value. */
   #removedBytes = 0
   /** The start of the bytes that have yet to be moved over the removed ones. */
   #unmovedAt = 0
 
-  /** `bytes` must be valid UTF-8, and may start with a BOM. The scanner overwrites them. */
-  constructor(bytes: Buffer) {
+  /**
+   * `bytes` must be valid UTF-8, and may start with a BOM. The scanner overwrites them. It matches
+   * the ASCII `frequentNames` without decoding, which costs more than scanning a small record.
+   */
+  constructor(bytes: Buffer, frequentNames: readonly string[] = []) {
+    this.#frequentNames = frequentNames
     this.#bytes = bytes
     if (bytes[0] === 0xef && bytes[1] === 0xbb && bytes[2] === 0xbf) this.#at = 3
   }
@@ -79,8 +84,16 @@ export class JsonScanner {
   #name(): string {
     const start = this.#at
     this.#string()
+    for (const name of this.#frequentNames)
+      if (name.length === this.#at - start - 2 && this.#hasText(start + 1, name)) return name
     const text = this.#bytes.toString('utf8', start + 1, this.#at - 1)
     return text.includes('\\') ? (JSON.parse(`"${text}"`) as string) : text
+  }
+
+  #hasText(start: number, ascii: string): boolean {
+    for (let index = 0; index < ascii.length; index++)
+      if (this.#bytes[start + index] !== ascii.charCodeAt(index)) return false
+    return true
   }
 
   #value(depth: number): void {
@@ -89,7 +102,7 @@ export class JsonScanner {
     else if (first === openBrace) this.#container(closeBrace, depth + 1)
     else if (first === openBracket) this.#container(closeBracket, depth + 1)
     else if (first === 0x2d || isDigit(first)) this.#number()
-    else this.#literal(first)
+    else this.#literal()
   }
 
   #container(close: number, depth: number): void {
@@ -163,14 +176,12 @@ export class JsonScanner {
     this.#at = at
   }
 
-  #literal(first: number): void {
-    const literal = literals.find(each => each[0] === first)
-    if (literal?.every((byte, index) => this.#bytes[this.#at + index] === byte) !== true)
-      throw this.#expected('a value')
+  #literal(): void {
+    const literal = literals.find(each => this.#hasText(this.#at, each))
+    if (literal === undefined) throw this.#expected('a value')
     this.#at += literal.length
   }
 
-  /** This is a method, because V8 does not inline a private getter. */
   #current(): number {
     return this.#bytes[this.#at] ?? end
   }

@@ -18,6 +18,7 @@ export interface ProduceBody {
   readonly schemas: Partial<Record<Part, string | number>>
 }
 
+const recordFields = ['value', 'key', 'partition']
 const example = 'Send {"records": [{"value": ...}]}.'
 const invalid = (message: string): ProxyError => new ProxyError(codes.invalid, message)
 
@@ -69,7 +70,7 @@ function readText(scanner: JsonScanner, name: string): string | undefined {
 /** Overwrites `bytes`, of which the keys and values are views. Throws `ProxyError`. */
 export function readProduceBody(bytes: Buffer): ProduceBody {
   if (!isUtf8(bytes)) throw new ProxyError(codes.malformed, 'The request body is not UTF-8.')
-  const scanner = new JsonScanner(bytes)
+  const scanner = new JsonScanner(bytes, recordFields)
   const body: ProduceBody = { records: [], schemas: {} }
   const { records } = body
   let place = 'The body'
