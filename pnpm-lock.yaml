@@ -1000,6 +1000,28 @@ importers:
         specifier: workspace:*
         version: link:../tiering
 
+  packages/rest-proxy:
+    dependencies:
+      '@trimaran/admin':
+        specifier: workspace:*
+        version: link:../admin
+      '@trimaran/client':
+        specifier: workspace:*
+        version: link:../client
+      '@trimaran/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+      '@trimaran/registry':
+        specifier: workspace:*
+        version: link:../registry
+      '@trimaran/schema':
+        specifier: workspace:*
+        version: link:../schema
+    devDependencies:
+      fast-check:
+        specifier: 'catalog:'
+        version: 5.0.1
+
   packages/runtime:
     dependencies:
       '@trimaran/common':
@@ -1121,6 +1143,9 @@ importers:
       '@trimaran/registry':
         specifier: workspace:*
         version: link:../registry
+      '@trimaran/rest-proxy':
+        specifier: workspace:*
+        version: link:../rest-proxy
       '@trimaran/runtime':
         specifier: workspace:*
         version: link:../runtime

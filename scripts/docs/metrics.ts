@@ -8,7 +8,7 @@ const regionPatterns = {
   health: /^trimaran_health_/,
   links: /^trimaran_network_link_/,
   mirrors: /^trimaran_mirror_/,
-  registry: /^trimaran_schemaregistry_/,
+  registry: /^trimaran_(?:schemaregistry|restproxy)_/,
   tiering: /^trimaran_tier_|_brokertopicmetrics_remote/,
   process: /^(process|nodejs)_|idlepercent$|_internal_errors_|_eventloop_|^trimaran_metrics_/,
   quotas: /^kafka_server_(produce|fetch|request|\w+erreplication)_|throttletimems$/,

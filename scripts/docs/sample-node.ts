@@ -38,6 +38,7 @@ function startNode(): Promise<number> {
     'listener.name.ssl.ssl.keystore.certificate.chain': certificate,
     'http.listener': '127.0.0.1:0',
     'http.trust.loopback': 'true',
+    'rest.proxy.listener': 'http://127.0.0.1:0',
     'schema.registry.listener': 'http://127.0.0.1:0',
     'log.dirs': join(directory, 'data'),
     'remote.log.storage.system.enable': 'true',

@@ -40,7 +40,8 @@ let hasLargeMemoryLimit = false
 
 /** The console's share is not subtracted, because its thread stops when it is idle. */
 const isLargeLimit = ({ limitBytes, workerBytes }: MemoryBudgets): boolean =>
-  limitBytes - workerBytes.registry - workerBytes.objectStore >= largeMemoryLimitBytesMin
+  limitBytes - workerBytes.registry - workerBytes.proxy - workerBytes.objectStore >=
+  largeMemoryLimitBytesMin
 
 /** V8 starts a full GC after this many bytes of buffers have been allocated. */
 const v8GarbageBytes = 64 * 1024 * 1024

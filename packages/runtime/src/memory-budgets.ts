@@ -60,6 +60,7 @@ function workerBudgets(settings: Settings, availableBytes: number) {
     isEnabled ? Math.min(availableBytes * fraction, mostMiB * MiB) : 0
   return {
     registry: share(settings.text('schema.registry.listener'), 0.35, 1024),
+    proxy: share(settings.text('rest.proxy.listener'), 0.15, 256),
     console: share(settings.text('http.listener') && settings.boolean('console.enable'), 0.15, 256),
     objectStore: share(settings.boolean('remote.log.storage.system.enable'), 0.15, 256),
   }

@@ -34,7 +34,7 @@ const services = {
 }
 
 test.skipIf(!hasDocker)(
-  'a compose file for Redpanda becomes healthy, creates its topic and serves both registry ports',
+  'a compose file for Redpanda becomes healthy, creates its topic and serves the registry and the proxy',
   { timeout: buildTimeoutMs },
   async () => {
     const build = ['build', '-f', join(repositoryRoot, 'deploy/Dockerfile'), '-t', image]
@@ -54,6 +54,6 @@ test.skipIf(!hasDocker)(
     expect(await project.exec('curl', '-s', 'http://redpanda:8081/subjects')).toBe(
       '["orders-value"]',
     )
-    expect(await project.logs()).toMatch(/--pandaproxy-addr.*without an equivalent/)
+    expect(await project.exec('curl', '-s', 'http://redpanda:8082/topics')).toContain('"orders"')
   },
 )

@@ -15,6 +15,7 @@ import { runSchemaValidation } from './schema-validation.ts'
 import { runScrub } from './scrub.ts'
 import { runRatios } from './ratios/main.ts'
 import { runRegistry } from './registry.ts'
+import { runRestProxy } from './rest-proxy.ts'
 import { checkTargets, publish, textReport } from './report.ts'
 import {
   assertSameSetup,
@@ -109,6 +110,7 @@ async function main(args: string[]): Promise<void> {
     '--hung-follower': runHungFollower,
     '--registry': runRegistry,
     '--schema-validation': runSchemaValidation,
+    '--rest-proxy': runRestProxy,
     '--scrub': runScrub,
   })) {
     if (!args.includes(flag)) continue

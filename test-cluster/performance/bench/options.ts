@@ -37,6 +37,7 @@ export const usage = `Builds the package and benchmarks it over the Kafka protoc
   --registry           Run the benchmark of the schema registry instead.
   --schema-validation  Run the benchmark of schema ID validation instead.
   --apply              Run the benchmark of trimaran diff and apply instead.
+  --rest-proxy         Run the benchmark of producing over HTTP instead.
   --scrub              Run the benchmark of the scrubber and trimaran verify instead.
   --network            Run the benchmark of slow and faulty links instead; see --network --help.
   --per-core           Run the per-core loads with other settings; see --per-core --help.

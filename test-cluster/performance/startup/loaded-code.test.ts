@@ -28,8 +28,10 @@ const unusedFeatures = {
   ACLs: /metadata\/src\/security\/acl-index|protocol\/src\/authorizer/,
   'inter-node authentication': /link-security\/(link-authenticator|handshake)/,
   'the console': /packages\/(console|web|admin)\/src\/|@bufbuild/,
-  'the schema registry': /packages\/(registry|schema)\/src\/|server\/src\/(registry|in-process)\//,
   'schema ID validation': /broker\/src\/schema-validation\/|records\/schema-references/,
+  'the schema registry':
+    /packages\/(registry|schema)\/src\/|server\/src\/(registry|in-process|http-service)\//,
+  'the REST proxy': /rest-proxy\//,
   'consumer groups': /coordinator\/src\/(group\/|consumer\/heartbeat)/,
   'dead-letter queues': /broker\/src\/dead-letters\//,
   'share groups': /coordinator\/src\/share\/|share-state-shard|share\/share-partition/,
