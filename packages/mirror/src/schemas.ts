@@ -11,6 +11,8 @@ import { alterMirrors, describeMirrors, type Mirror, retryConflicts } from './ta
 
 export interface SchemaCheck {
   readonly issues: readonly PlanIssue[]
+  /** The schema versions that the destination lacks. */
+  readonly imports: readonly unknown[]
 }
 
 /** Each can end a pass by throwing. */

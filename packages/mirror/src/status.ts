@@ -197,7 +197,9 @@ const findUncopiedTopics = (context: MirrorContext, patterns: readonly string[])
       }),
     )
 
-/** The recorded groups and subjects have their own coordinator, whose failure must not hide the lag. */
+/**
+ * The recorded groups and subjects have their own coordinator, whose failure must not hide the lag.
+ */
 async function compareInventory(
   context: MirrorContext,
   sample: Sample,
@@ -216,6 +218,9 @@ export async function samplePartitions(context: MirrorContext, names: readonly s
   const { lag, observations } = await takeSample(context, names)
   return { lag, partitions: observations }
 }
+
+const uncomparedSchemas =
+  'This command does not compare the schemas. Before you erase the source, check them with trimaran mirror salvage --dry-run.'
 
 /** A second sample gives the rate, and shows whether a failure or a transaction persists. */
 const sampleIntervalMs = 1000
@@ -237,6 +242,7 @@ export async function mirrorStatus(
   await nameBlockers(context, first, last)
   const { ages, issues } = await readGroupOffsetsAges(context, last)
   const hasFailedOver = last.mirrors.some(each => withDetails(each).sourceLostAtMs !== undefined)
+  const mayLackSchemas = hasFailedOver && last.mirrors.some(each => withDetails(each).copiesSchemas)
   const routes = Map.groupBy(last.routes, each => each.topic)
   const statusOf = ({ name, partition }: Route) => ({
     partition,
@@ -251,7 +257,7 @@ export async function mirrorStatus(
     lag: last.lag,
     remainingMs: last.isHealthy ? estimateRemainingMs(first, last) : null,
     ...inventory,
-    issues: [...issues, ...findings],
+    issues: [...issues, ...findings, ...(mayLackSchemas ? [planWarning(uncomparedSchemas)] : [])],
     ...(hasFailedOver && (await findUncopiedTopics(context, patterns))),
   }
 }

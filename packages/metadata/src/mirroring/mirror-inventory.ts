@@ -82,7 +82,9 @@ const sectionAgeMaxMs = 600_000
 export const isOutdated = ({ checkedAtMs }: Section, nowMs: number): boolean =>
   checkedAtMs === null || nowMs - checkedAtMs > sectionAgeMaxMs
 
-/** When the copier last reached the source. A section is outdated by then only for its own cause. */
+/**
+ * When the copier last reached the source. A section is outdated by then only for its own cause.
+ */
 export const lastCheckedAtMs = ({ sections }: Inventory): number =>
   Math.max(0, ...sectionsOf(sections).map(([, each]) => each.checkedAtMs ?? 0))
 

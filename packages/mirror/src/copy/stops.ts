@@ -24,8 +24,8 @@ const formatRange = ([start, end]: OffsetRange): string =>
   end - start === 1 ? `offset ${start}` : `offsets ${start} to ${end - 1}`
 
 const copyAgain = (topic: string): string =>
-  `delete the topic on the target and run \`trimaran mirror run --topic ${topic}\`, in addition ` +
-  'to any copier of the other topics'
+  'delete the topic on the target. A running copier then copies it again. If there is none, run ' +
+  `\`trimaran mirror run --topic ${topic}\``
 
 const accept = ({ topic, partition }: AssignedPartition): string =>
   `run \`trimaran mirror run --accept-gap ${topic}:${partition}\``

@@ -39,7 +39,9 @@ export interface CutoverDetails {
   readonly ends?: readonly number[] | undefined
   /** The time of a promotion with `--source-lost`. The source may have records beyond `ends`. */
   readonly sourceLostAtMs?: number | undefined
-  /** By partition, the target's offset at the first `salvage`, which precedes all of its records. */
+  /**
+   * By partition, the target's offset at the first `salvage`, which precedes all of its records.
+   */
   readonly salvageStarts?: readonly number[] | undefined
   /** By partition, the source's offset up to which `salvage` has copied what the target lacked. */
   readonly salvagedEnds?: readonly number[] | undefined

@@ -114,6 +114,12 @@ export async function checkInventory({ context, topics }: Cutover, options: Cuto
   for (const { name, state } of await describeMirrors(context.target))
     if ((state === 'preparing' || state === 'mirroring') && !selected.has(name))
       items.push({ kind: 'topic', name, reason: 'Its copy has just begun. Repeat the command.' })
+  if (options.sourceFenced && sections.acl?.count)
+    context.onEvent({
+      kind: 'warning',
+      message:
+        'If you have blocked the producers with ACLs, make sure that the target does not have those rules. --sync-access copies them.',
+    })
   const result = checkLeftBehind(context, items, { ...options, promoted })
   const exclude = result.leftBehind.flatMap(each => (each.kind === 'topic' ? each.name : []))
   const scope = { topics: promoted, patterns, exclude, isPromoting: true }

@@ -100,6 +100,11 @@ export async function finishMirrors(target: ClusterClient, { topics, confirm }: 
   const risk = `${suspended} will become writable. Unless the source is retired, run trimaran mirror recover instead.`
   const loss = `trimaran mirror back will no longer be possible for ${listNames(namesOf(selected))}.`
   const effects = [...describeLifting(selected.map(withDetails)), loss]
+  const lost = listNames(namesOf(selected.filter(each => withDetails(each).sourceLostAtMs)))
+  if (lost !== '')
+    effects.push(
+      `trimaran mirror salvage will no longer be possible for ${lost}. If the source can still return, first compare it with trimaran mirror status.`,
+    )
   if (unconfirmed !== '')
     effects.push(`${unconfirmed} will remain unconfirmed and read-only. ${recoveryAdvice}`)
   if (!(await confirm(suspended === '' ? effects : [...effects, risk])))

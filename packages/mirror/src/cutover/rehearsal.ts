@@ -46,8 +46,8 @@ export async function rehearsePromotion(
   // The other checks cannot read a partition that is unavailable, or whose topic is gone.
   const isReadable = faults.length === 0
   const producers = isReadable ? await ProducerWatch.start(cutover, direction.from, options) : null
-  const { leftBehind, rejection } = await checkInventory(cutover, options)
-  if (rejection !== null) rejections.add(rejection.message)
+  const inventory = await attempt(() => checkInventory(cutover, options))
+  if (inventory?.rejection) rejections.add(inventory.rejection.message)
   await attempt(async () =>
     rejectIfBlocked((await options.schemas?.check())?.issues ?? [], context),
   )
@@ -62,7 +62,7 @@ export async function rehearsePromotion(
     groups: groups.map(each => each.groupId),
     lag,
     sourceChange: options.sourceFenced ? null : describeFencing(topics),
-    leftBehind,
+    leftBehind: inventory?.leftBehind ?? [],
     rejections: [...rejections],
   }
 }

@@ -1,5 +1,6 @@
 /** Compares the users, ACLs and quotas of both clusters, and can copy the ACLs and quotas. */
 import {
+  type Access,
   type AccessChange,
   describeAccessChange,
   planAccess,
@@ -15,7 +16,7 @@ import type { Acl } from '@trimaran/protocol'
 import type { MirrorContext } from '../context.ts'
 import { mapPrincipals } from '../plan/access-script.ts'
 import { failureMessage } from '../requests.ts'
-import { accessScope, quotaName } from './access-scope.ts'
+import { accessScope, quotaName, withRestrictions } from './access-scope.ts'
 import { type Check, type Checks, isListed, itemName } from './items.ts'
 
 type AccessKind = Extract<ItemKind, 'user' | 'acl' | 'quota'>
@@ -67,14 +68,24 @@ function toDifferences(
   )
 }
 
+export interface AccessSync {
+  /** The copier must not lose its access to these. */
+  readonly topics: readonly string[]
+  /** Precedes any change, and returns why none may be made. */
+  readonly findObstacle: () => Promise<string | null>
+}
+
 /** Returns why each change that was not applied has failed. */
 async function applyChanges(
   { target, onEvent }: MirrorContext,
   caller: Caller,
   acls: readonly Acl[],
   changes: readonly AccessChange[],
+  sync: AccessSync,
 ): Promise<Map<AccessChange, string>> {
-  const lockout = findLockout(caller, acls, changes)
+  const obstacle = await sync.findObstacle()
+  if (obstacle !== null) return new Map(changes.map(each => [each, obstacle]))
+  const lockout = findLockout(caller, acls, changes, sync.topics)
   const blocked = lockout === null ? [] : changes.filter(each => 'acl' in each)
   const allowed = lockout === null ? changes : changes.filter(each => !('acl' in each))
   const failures = await applyAccess(target, allowed, {
@@ -98,74 +109,97 @@ const withoutAuthorizer = {
 const listsOf = <T>(read: readonly [T[] | null, T[] | null] | string | null): [T[], T[]] =>
   typeof read === 'string' || read === null ? [[], []] : [read[0] ?? [], read[1] ?? []]
 
+/** The source's lists have the principals that the target uses. */
+async function readLists(context: MirrorContext, selection: Selection) {
+  const read = {
+    acl: await readBoth(context, selection, 'acl', readAcls),
+    quota: await readBoth(context, selection, 'quota', readQuotas),
+    user: await readBoth(context, selection, 'user', readUsers),
+  }
+  const [acls, quotas, users] = [
+    listsOf(read.acl),
+    listsOf(read.quota),
+    listsOf(read.user),
+  ] as const
+  const principals = new Map(Object.entries(selection.principalMap ?? {}))
+  const source = {
+    ...mapPrincipals({ acls: acls[0], quotas: quotas[0] }, principals),
+    users: users[0].map(({ name, credentials }) => ({
+      name: principals.get(userPrincipal(name))?.slice(userPrincipal('').length) ?? name,
+      // A client works with any iteration count.
+      credentials: credentials.map(({ mechanism }) => ({ mechanism })),
+    })),
+    hasAuthorizer: Array.isArray(read.acl?.[0]),
+  }
+  const hasAuthorizer = Array.isArray(read.acl?.[1])
+  return {
+    read,
+    source,
+    target: { acls: acls[1], quotas: quotas[1], users: users[1], hasAuthorizer },
+  }
+}
+
+/** A mistyped exclusion protects nothing. */
+function findUnmatched({ exclude }: Selection, clusters: readonly Required<Access>[]): string[] {
+  const items = new Set(
+    clusters.flatMap(({ acls, quotas, users }) => [
+      ...acls.map(each => itemName('acl', each.principal)),
+      ...quotas.map(each => itemName('quota', quotaName(each.entity))),
+      ...users.map(each => itemName('user', each.name)),
+    ]),
+  )
+  return exclude.filter(each => each.includes(':') && !each.endsWith('*') && !items.has(each))
+}
+
 /**
- * With `syncs`, it first applies the ACLs and quotas. Passwords cannot be read, so users are only
+ * With `sync`, it first applies the ACLs and quotas. Passwords cannot be read, so users are only
  * compared. What the target's administrators have there is no difference.
  */
 export async function compareAccess(
   context: MirrorContext,
   selection: Selection,
-  syncs: () => Promise<boolean> = () => Promise.resolve(false),
-): Promise<{ checks: Checks; principal: string | undefined }> {
-  const acls = await readBoth(context, selection, 'acl', readAcls)
-  const quotas = await readBoth(context, selection, 'quota', readQuotas)
-  const users = await readBoth(context, selection, 'user', readUsers)
-  const [[sourceAcls, targetAcls], [sourceQuotas, targetQuotas], [sourceUsers, targetUsers]] = [
-    listsOf(acls),
-    listsOf(quotas),
-    listsOf(users),
-  ] as const
-  const principals = new Map(Object.entries(selection.principalMap ?? {}))
-  const mapped = mapPrincipals({ acls: sourceAcls, quotas: sourceQuotas }, principals)
-  const scope = accessScope(selection, [...mapped.acls, ...targetAcls])
-  const [sourceEnforces, targetEnforces] = [0, 1].map(at => Array.isArray(acls?.[at]))
+  sync?: AccessSync,
+): Promise<{ checks: Checks; principal: string | undefined; unmatched: string[] }> {
+  const { read, source, target } = await readLists(context, selection)
+  const scope = accessScope(selection, { source: source.acls, target: target.acls })
   const desired = {
-    acls: mapped.acls.filter(scope.acl),
-    quotas: mapped.quotas.filter(each => scope.quota(each.entity)),
-    users: sourceUsers
-      .map(({ name, credentials }) => ({
-        name: principals.get(userPrincipal(name))?.slice(userPrincipal('').length) ?? name,
-        // A client works with any iteration count.
-        credentials: credentials.map(({ mechanism }) => ({ mechanism })),
-      }))
-      .filter(each => scope.user(each.name)),
+    acls: withRestrictions(source.acls, scope.acl),
+    quotas: source.quotas.filter(each => scope.quota(each.entity)),
+    users: source.users.filter(each => scope.user(each.name)),
   }
-  const caller = await readCaller(context.target, targetAcls)
+  const caller = await readCaller(context.target, target.acls)
   const own = new Set([caller.principal, selection.copierPrincipal, ...caller.superUsers])
   // A further mechanism of a user that both clusters have does no harm.
-  const wantedUsers = new Set(desired.users.map(each => each.name))
+  const known = new Set(source.users.map(each => each.name))
   const changes = planAccess(
-    { ...desired, acls: targetEnforces ? desired.acls : [] },
-    { acls: targetAcls, quotas: targetQuotas, users: targetUsers },
+    { ...desired, acls: target.hasAuthorizer ? desired.acls : [] },
+    target,
     {
-      acl: acl => sourceEnforces === true && scope.acl(acl) && !own.has(acl.principal),
+      acl: acl => source.hasAuthorizer && scope.acl(acl) && !own.has(acl.principal),
       quota: scope.quota,
       // A source without SCRAM users has other ways to authenticate, which cannot be compared.
       user: name =>
-        sourceUsers.length > 0 &&
-        !wantedUsers.has(name) &&
-        scope.user(name) &&
-        !own.has(userPrincipal(name)),
+        known.size > 0 && !known.has(name) && scope.user(name) && !own.has(userPrincipal(name)),
     },
   )
   const applicable = changes.filter(each => !('user' in each))
-  const isApplied = applicable.length > 0 && (await syncs())
+  const isApplied = applicable.length > 0 && sync !== undefined
   const failures = isApplied
-    ? await applyChanges(context, caller, targetAcls, applicable)
+    ? await applyChanges(context, caller, target.acls, applicable, sync)
     : new Map<AccessChange, string>()
   const remaining = changes.filter(each => !isApplied || 'user' in each || failures.has(each))
-  const check = (kind: AccessKind, read: unknown, count: number): Check | null => {
-    if (typeof read === 'string' || read === null) return read
-    // Without the ACLs, it is unknown who uses the selected topics.
-    if (typeof acls === 'string' && !selection.topics.includes('*')) return acls
-    const isOpen = kind === 'acl' && count > 0 && !targetEnforces
+  const check = (kind: AccessKind, count: number): Check | null => {
+    const lists = read[kind]
+    if (typeof lists === 'string' || lists === null) return lists
+    const isOpen = kind === 'acl' && count > 0 && !target.hasAuthorizer
     const differences = isOpen ? [withoutAuthorizer] : toDifferences(kind, remaining, failures)
     return { count, differences }
   }
   const checks = {
-    user: check('user', users, desired.users.length),
-    acl: check('acl', acls, desired.acls.length),
-    quota: check('quota', quotas, desired.quotas.length),
+    user: check('user', desired.users.length),
+    acl: check('acl', desired.acls.length),
+    quota: check('quota', desired.quotas.length),
   }
-  return { checks, principal: caller.principal ?? undefined }
+  const unmatched = findUnmatched(selection, [source, target])
+  return { checks, principal: caller.principal ?? undefined, unmatched }
 }

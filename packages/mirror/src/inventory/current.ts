@@ -5,7 +5,7 @@ import { isCopying } from '../plan/selection.ts'
 import { failureMessage } from '../requests.ts'
 import { compareAccess } from './access.ts'
 import { type Checks, withChecks } from './items.ts'
-import { readInventories, recordedSelection } from './store.ts'
+import { readInventories, recordedSelection, withoutPromoted } from './store.ts'
 import { compareTopics, readListing } from './topics.ts'
 
 /**
@@ -31,7 +31,7 @@ export async function takeInventory(
   const all = checksAllTopics && patterns.length === 0 ? ['*'] : []
   const compared = { ...selection, topics: [...selection.topics, ...all] }
   const topic = await compareTopics(context, listing, compared, causes).catch(failureMessage)
-  const access = await compareAccess(context, selection).then(
+  const access = await compareAccess(context, withoutPromoted(selection, mirrors)).then(
     ({ checks }) => checks,
     (error: unknown): Checks => {
       const problem = failureMessage(error)

@@ -51,6 +51,9 @@ export function parseItemPatterns(
     const [, prefix, name] = /^([^:]*):(.*)$/s.exec(pattern) ?? []
     if (prefix === undefined) return pattern
     const kind = kinds.find(each => each === prefix.toLowerCase())
+    // As in `trimaran acls`, a principal without a type is a user.
+    if (kind === 'acl' && /^(?:user:|[^:*][^:]*$)/i.test(name!))
+      return itemName(kind, `User:${name!.replace(/^user:/i, '')}`)
     if (kind !== undefined && name !== '') return itemName(kind, name!)
     const forms = kinds.filter(each => each !== 'topic').map(each => `${each}:NAME`)
     throw new UsageError(
@@ -72,7 +75,9 @@ export interface Item extends Difference {
 }
 
 export const describeItem = ({ kind, name, reason }: Item): string =>
-  name === '*' ? reason : `${itemName(kind, name)}: ${reason}`
+  name === '*' || (kind === 'topic' && reason.startsWith(name))
+    ? reason
+    : `${itemName(kind, name)}: ${reason}`
 
 /** `isUnknown` decides whether a section whose comparison has failed is too old to rely on. */
 export function listItems(sections: Sections, isUnknown: (section: Section) => boolean): Item[] {
@@ -109,6 +114,8 @@ interface Promotion {
   /** The patterns of `--topic`. Other topics may stay on the source. */
   readonly topics?: readonly string[] | undefined
   readonly leaveBehind?: readonly string[] | undefined
+  /** A rehearsal lists the items itself. */
+  readonly dryRun?: boolean | undefined
 }
 
 /** More options would not be readable, and a prefix can replace them. */
@@ -121,7 +128,7 @@ const suggestedOptionsMax = 20
 export function checkLeftBehind(
   { onEvent }: MirrorContext,
   all: readonly Item[],
-  { promoted, topics = [], leaveBehind = [] }: Promotion,
+  { promoted, topics = [], leaveBehind = [], dryRun }: Promotion,
 ): { leftBehind: Item[]; rejection: Rejection | null } {
   const warn = (message: string): void => onEvent({ kind: 'warning', message })
   const moving = new Set(promoted)
@@ -131,12 +138,13 @@ export function checkLeftBehind(
     kind !== 'quota' &&
     !(kind === 'topic' && moving.has(name)) &&
     !isListed(leaveBehind, kind, name)
-  for (const each of leftBehind) if (!needsConsent(each)) warn(describeItem(each))
+  for (const each of leftBehind) if (!dryRun && !needsConsent(each)) warn(describeItem(each))
   const unnamed = leftBehind.filter(needsConsent)
-  if (unnamed.length === 0) return { leftBehind, rejection: null }
-  for (const pattern of leaveBehind)
+  // A script may pass a prefix just in case.
+  for (const pattern of leaveBehind.filter(each => unnamed.length > 0 || !each.endsWith('*')))
     if (!leftBehind.some(({ kind, name }) => isListed([pattern], kind, name)))
       warn(`--leave-behind ${pattern} matches nothing that would be left behind.`)
+  if (unnamed.length === 0) return { leftBehind, rejection: null }
   const names = new Set(unnamed.map(({ kind, name }) => itemName(kind, name)))
   const options = Array.from(names, name => `--leave-behind=${printableShellQuote(name)}`)
   const advice =

@@ -8,7 +8,7 @@ import {
   type Selection,
   sectionsOf,
 } from '@trimaran/metadata/mirror-inventory'
-import { isCopying, type TopicPatterns } from '../plan/selection.ts'
+import { indexPatterns, isCopying, type TopicPatterns } from '../plan/selection.ts'
 import { namesOf } from '../rejection.ts'
 import { fetchGroupOffsets } from '../requests.ts'
 import { commitMirrorOffsets, type Mirror } from '../target-state.ts'
@@ -87,16 +87,29 @@ export function recordedSelection(
   const copying = namesOf(mirrors.filter(isCopying))
   const isAssumed =
     selections.length === 0 ? copying.length > 0 : selections.some(at => at.isAssumed)
+  const patterns = [...(isAssumed ? ['*'] : []), ...selections.flatMap(each => each.topics)]
+  const prefixes = indexPatterns(patterns.filter(each => each !== '*'))
+  // Copiers that divide the topics exclude each other's patterns.
+  const exclude = selections.flatMap(own => {
+    const others = indexPatterns(
+      selections.flatMap(each => (each === own ? [] : each.topics)).filter(each => each !== '*'),
+    )
+    return own.exclude.filter(each => !others.contains(each))
+  })
   return {
-    topics: [
-      ...new Set([isAssumed ? ['*'] : [], ...selections.map(at => at.topics), copying].flat()),
-    ],
-    exclude: [...new Set(selections.flatMap(each => each.exclude))],
+    topics: [...new Set([...patterns, ...copying.filter(name => !prefixes.contains(name))])],
+    exclude: [...new Set(exclude)],
     principalMap: selections.find(each => each.principalMap)?.principalMap,
     copierPrincipal: selections.find(each => each.copierPrincipal)?.copierPrincipal,
     ...(isAssumed && { isAssumed }),
   }
 }
+
+/** The applications of a promoted topic have moved, so its ACLs may differ from the source's. */
+export const withoutPromoted = (selection: Selection, mirrors: readonly Mirror[]): Selection => ({
+  ...selection,
+  exclude: [...selection.exclude, ...namesOf(mirrors.filter(each => each.state === 'promoted'))],
+})
 
 export interface SelectionOptions extends TopicPatterns, Pick<Selection, 'principalMap'> {}
 
@@ -106,13 +119,15 @@ export async function readSelection(
   mirrors: readonly Mirror[],
   { topics, exclude = [], principalMap }: SelectionOptions,
 ): Promise<Selection> {
-  if (topics.length > 0 || mirrors.length === 0)
-    return { topics: topics.length > 0 ? topics : ['*'], exclude, principalMap }
   const recorded = recordedSelection(await readInventories(target, mirrors), mirrors)
-  return {
-    ...recorded,
-    // A new exclusion must not start the copy of topics that were excluded before.
-    exclude: [...new Set([...recorded.exclude, ...exclude])],
-    ...(principalMap && { principalMap }),
+  const access = {
+    principalMap: principalMap ?? recorded.principalMap,
+    copierPrincipal: recorded.copierPrincipal,
   }
+  // A new exclusion must not start the copy of topics that were excluded before.
+  if (topics.length === 0 && mirrors.length > 0)
+    return { ...recorded, ...access, exclude: [...new Set([...recorded.exclude, ...exclude])] }
+  // Other topics are no reason to delete the ACLs that an exclusion protects.
+  const kept = exclude.length > 0 ? exclude : recorded.exclude.filter(each => each.includes(':'))
+  return { topics: topics.length > 0 ? topics : ['*'], exclude: kept, ...access }
 }

@@ -88,7 +88,7 @@ async function findHidden(source: ClusterClient, listing: TopicListing, patterns
 const reasons = {
   hidden: 'The source user may not describe the topic. Grant it READ and DESCRIBE_CONFIGS.',
   replaced:
-    "The target's topic is not a copy of the source's current one. Save the records that you need, delete it on the target, and restart trimaran mirror run.",
+    "The target's topic is not a copy of the source's current one. Save the records that you need, and delete it on the target, so that trimaran mirror run copies it again.",
   unmirrored:
     'The topic is not being mirrored. To copy it, start or restart trimaran mirror run, and add it to any --topic options.',
   assumed:

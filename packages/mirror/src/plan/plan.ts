@@ -1,5 +1,7 @@
+import type { ClusterClient } from '@trimaran/client'
 import { type PlanIssue, promotionError } from '@trimaran/metadata/migration/plan-issues'
 import type { Selection } from '@trimaran/metadata/mirror-inventory'
+import { privateApis } from '@trimaran/protocol'
 import type { MirrorContext } from '../context.ts'
 import { readSelection } from '../inventory/store.ts'
 import { divideTopics } from '../inventory/topics.ts'
@@ -25,6 +27,24 @@ export interface MirrorPlan {
   readonly issues: readonly PlanIssue[]
 }
 
+/** The advice for the other findings would delete the topics of the real source. */
+async function rejectSwappedClusters(
+  source: ClusterClient,
+  targetClusterId: string,
+): Promise<void> {
+  const broker = await source.retry(() => source.anyBroker())
+  if (broker.versionOf(privateApis.describeMirrors) === null) return
+  // A user without DESCRIBE on the cluster gets no topics.
+  const { topics } = await source.request(privateApis.describeMirrors, { topics: null })
+  const copies = topics.filter(
+    at => at.sourceClusterId === targetClusterId && at.state === 'mirroring',
+  )
+  if (copies.length > 0)
+    throw new Rejection(
+      `The source is itself a mirror of the target, for ${listNames(namesOf(copies))}. Swap --source and --bootstrap-server. To reverse the direction, promote those topics first.`,
+    )
+}
+
 /**
  * Runs the checks, and changes nothing. Throws if a problem prevents the remaining checks. Without
  * `checksReadiness`, it omits those that concern only the promotion, which read all groups.
@@ -41,6 +61,7 @@ export async function planMirror(
     throw new Rejection(
       `The source and the target have the same cluster ID, ${sourceClusterId}. Check --source and --bootstrap-server, or give a new target another ID.`,
     )
+  await rejectSwappedClusters(source, targetClusterId)
   // The controller rejects any mirror while the target has mixed versions or is being restored.
   await alterMirrors(target, [], { validateOnly: true })
   const all = await describeMirrors(target)
@@ -66,12 +87,11 @@ export async function planMirror(
     (patterns.length === 0 || matchesAny(patterns, name)) &&
     !matchesAny(exclude, name)
   const awaitedTopics = options.isContinuous ? namesOf(missing.filter(isAwaited)) : []
-  const { names, issues } = selectTopics(
-    [...available.values()],
-    mirrors,
-    { topics: patterns, exclude },
-    { awaited: awaitedTopics, added },
-  )
+  const { names, issues } = selectTopics([...available.values()], mirrors, options, {
+    awaited: awaitedTopics,
+    added,
+    excluded: exclude,
+  })
   if (missing.length > 0)
     issues.push(
       promotionError(

@@ -15,7 +15,7 @@ export interface SalvageContext {
   /** Throws if the command was interrupted. */
   readonly progress: (message: string) => void
   /** Throws if another command has taken over. */
-  readonly requireOwnership: () => Promise<void>
+  readonly requireOwnership: (topic: string) => Promise<void>
 }
 
 export interface PartitionFacts {
@@ -28,7 +28,9 @@ export interface PartitionFacts {
   /** The target has no salvaged record before this offset. */
   readonly salvageStart: number
   readonly isCompacted: boolean
-  /** Whether compaction may have removed a tombstone that the target received after the failover. */
+  /**
+   * Whether compaction may have removed a tombstone that the target received after the failover.
+   */
   readonly mayLackTombstones: boolean
   readonly batchBytesMax: number
 }
@@ -123,7 +125,7 @@ export async function salvagePartition(logs: SalvageContext, plan: PartitionPlan
       }
   }
   const copy = async (records: readonly DecodedRecord[]): Promise<void> => {
-    await logs.requireOwnership()
+    await logs.requireOwnership(bounds.topic)
     if (isCompacted) await tail.advance()
     const missing = records.filter(each => !tail.isRewritten(each))
     if (missing.length > 0) await write(missing.map(each => tail.toSalvaged(each)))

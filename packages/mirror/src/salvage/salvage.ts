@@ -3,8 +3,10 @@
  * source has to the target. They get new offsets, and the source is only read.
  */
 import { toPartitionName } from '@trimaran/client/partition-name'
+import { errorCodes } from '@trimaran/protocol'
 import { ClusterLogs } from '../cluster-logs.ts'
 import type { MirrorContext } from '../context.ts'
+import { readRoutes } from '../copy/routes.ts'
 import { Cutover } from '../cutover/cutover.ts'
 import { type CutoverTopic, withDetails } from '../cutover/details.ts'
 import { agreedConfigs } from '../cutover/fence.ts'
@@ -15,6 +17,7 @@ import { matchesAny, matchesTopic } from '../plan/selection.ts'
 import { listNames, namesOf, rejectIfAny, Rejection } from '../rejection.ts'
 import { byPartition, failureMessage, listTopics, requestBounds } from '../requests.ts'
 import { requireSchemaAccess, type SchemaAccess } from '../schemas.ts'
+import { compareReturnedSource } from '../standby/divergence.ts'
 import {
   type PartitionPlan,
   planPartition,
@@ -32,6 +35,8 @@ interface SalvagedPartition extends Pick<PartitionPlan, 'recordCount' | 'skipped
 export interface Salvage {
   /** Only the partitions that lack records. `skippedCount` counts those with rewritten keys. */
   readonly partitions: readonly SalvagedPartition[]
+  /** The schema versions that the target lacks. */
+  readonly schemaCount: number
   /** What cannot be salvaged, and why. */
   readonly problems: readonly string[]
 }
@@ -70,7 +75,7 @@ async function selectTopics(
   if (patterns.length === 0 && unmirrored.length > 0)
     context.onEvent({
       kind: 'warning',
-      message: `These topics of the source were not mirrored: ${listNames(unmirrored)}. To copy all of their records, name them with --topic.`,
+      message: `These topics of the source were not mirrored: ${listNames(unmirrored)}. Unless you have already done so, copy their records by naming them with --topic.`,
     })
   const onTarget = (await listTopics(context.target)).topics
   const others = (patterns.length === 0 ? [] : unmirrored).flatMap(name => {
@@ -88,7 +93,25 @@ async function selectTopics(
       problems.push(`${each.name} was recreated on the source, so its offsets cannot be compared.`)
     return source !== undefined && isSameTopic(each, source)
   })
-  return { mirrors, others }
+  const unlisted = namesOf(matching.filter(each => !available.has(each.name)))
+  for (const { name, errorCode } of (await context.source.metadata(unlisted)).topics)
+    if (errorCode !== errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
+      problems.push(`The source user cannot read ${name}. Grant it READ on the topic.`)
+  // A topic without a mirror has no revision, so another one fences concurrent commands.
+  return { mirrors, others, fencing: others.length > 0 ? lost.slice(0, 1) : [] }
+}
+
+/** What the source has written over the copied offsets precedes the records that are salvaged. */
+async function findTruncations({ context, topics }: Cutover): Promise<string[]> {
+  const found: string[] = []
+  const routes = await readRoutes(context, topics)
+  for (const group of Map.groupBy(routes, each => each.sourceLeaderId).values())
+    for (const { divergence } of await compareReturnedSource(context, group))
+      if (divergence?.kind === 'truncated')
+        found.push(
+          `${divergence.message} Records that it has received below that offset are not salvaged.`,
+        )
+  return found
 }
 
 /** A batch also has a header, and large ones would delay the applications' own writes. */
@@ -153,13 +176,17 @@ async function planPartitions(
   return plans
 }
 
-function toResult(results: readonly PartitionPlan[], problems: readonly string[]): Salvage {
+function toResult(
+  results: readonly PartitionPlan[],
+  problems: readonly string[],
+  schemaCount = 0,
+): Salvage {
   const partitions = results
     .filter(each => each.recordCount + each.skippedCount > 0)
     .map(({ bounds: { topic, partition }, from, recordCount, skippedCount }) => {
       return { topic, partition, fromOffset: from, recordCount, skippedCount }
     })
-  return { partitions, problems: [...new Set(problems)] }
+  return { partitions, schemaCount, problems: [...new Set(problems)] }
 }
 
 /** Stores one offset for each of these partitions, and keeps those of the others. */
@@ -179,47 +206,54 @@ function storeOffsets(
   }))
 }
 
-/** The records keep their schema IDs, so these must mean the same in the target's registry. */
-async function requireSameSchemaIds({ schemas }: SchemaAccess): Promise<void> {
-  const conflicts = (await schemas?.check())?.issues.filter(each => each.blocksCopy) ?? []
+/**
+ * Returns how many schema versions the target lacks. The records keep their schema IDs, so these
+ * must mean the same in the target's registry.
+ */
+async function checkSchemas({ schemas }: SchemaAccess): Promise<number> {
+  const { issues = [], imports = [] } = (await schemas?.check()) ?? {}
   rejectIfAny(
-    conflicts.map(each => each.message),
+    issues.filter(each => each.blocksCopy).map(each => each.message),
     "Nothing was changed. Use --skip-schemas only for topics whose records use none of these IDs. Decode the others with the source's registry, and encode them again.",
   )
+  return imports.length
 }
 
 export async function salvage(context: MirrorContext, options: SalvageOptions): Promise<Salvage> {
   const problems: string[] = []
-  const { mirrors, others } = await selectTopics(context, options.topics ?? [], problems)
+  const { mirrors, others, fencing } = await selectTopics(context, options.topics ?? [], problems)
   if (mirrors.length + others.length === 0) return toResult([], problems)
-  requireSchemaAccess(options, mirrors)
-  const cutover = new Cutover(context, mirrors)
+  requireSchemaAccess(options, [...mirrors, ...fencing])
+  const schemaCount = await checkSchemas(options)
+  problems.push(...(await findTruncations(new Cutover(context, mirrors))))
+  const cutover = new Cutover(context, [...new Set([...fencing, ...mirrors])])
   const logs: SalvageContext = {
     source: new ClusterLogs(context.source, 'source', [...mirrors, ...others]),
     target: new ClusterLogs(context.target, 'target', [...mirrors, ...others]),
     progress: message => cutover.progress(message),
-    requireOwnership: () => cutover.requireOwnership(),
+    requireOwnership: topic =>
+      cutover.requireOwnership([
+        cutover.topics.find(at => at.name === topic) ?? cutover.topics[0]!,
+      ]),
   }
   const plans = await planPartitions(logs, cutover, problems)
-  const planned = toResult(plans, problems)
-  const hasRecords = plans.some(each => each.recordCount > 0)
-  if (hasRecords) await requireSameSchemaIds(options)
+  const planned = toResult(plans, problems, schemaCount)
   if (options.dryRun) return planned
-  if (hasRecords && !(await options.confirm(planned)))
+  const hasChanges = schemaCount > 0 || plans.some(each => each.recordCount > 0)
+  if (hasChanges && !(await options.confirm(planned)))
     throw new Rejection('Nothing was changed. To consent without a prompt, add --yes.')
   // The new revisions also stop an earlier command, which would copy the same records.
   await storeOffsets(cutover, 'salvageStarts', plans, each => each.salvageStart)
-  if (hasRecords) await options.schemas?.copy()
+  if (schemaCount > 0) await options.schemas?.copy()
   const finished: PartitionPlan[] = []
   for (const plan of plans) {
     const counts = await salvagePartition(logs, plan).catch(failureMessage)
     context.signal.throwIfAborted()
-    if (typeof counts !== 'string') finished.push({ ...plan, ...counts })
-    else {
-      await cutover.requireOwnership()
+    if (typeof counts === 'string') {
+      await logs.requireOwnership(plan.bounds.topic)
       problems.push(counts)
-    }
+    } else finished.push({ ...plan, ...counts })
   }
   await storeOffsets(cutover, 'salvagedEnds', finished, each => each.bounds.stable)
-  return toResult(finished, problems)
+  return toResult(finished, problems, schemaCount)
 }

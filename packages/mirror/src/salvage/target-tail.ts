@@ -23,7 +23,9 @@ interface Logs extends Readonly<Record<'source' | 'target', ClusterLogs>> {
 export class TargetTail {
   /** The source's offset after the last salvaged record. */
   salvagedEnd = 0
-  /** The keys in which a salvaged record follows an application's, with the offset of the latter. */
+  /**
+   * The keys in which a salvaged record follows an application's, with the offset of the latter.
+   */
   readonly reverted = new Map<string, number>()
   /** For each watched key that applications have written, the offset of their latest record. */
   readonly #rewritten = new Map<string, number>()
@@ -61,7 +63,9 @@ export class TargetTail {
     this.#restored.set(offset, originalOffset)
   }
 
-  /** An open transaction may hold a newer value, or hide a salvaged record, so this waits for it. */
+  /**
+   * An open transaction may hold a newer value, or hide a salvaged record, so this waits for it.
+   */
   async #readBounds() {
     const { target } = this.#logs
     const read = async () => (await target.requestLeaders([this.#partition], requestBounds))[0]!
@@ -75,7 +79,9 @@ export class TargetTail {
     })
   }
 
-  /** Compaction keeps the latest record of a key, so its gaps matter only once tombstones expire. */
+  /**
+   * Compaction keeps the latest record of a key, so its gaps matter only once tombstones expire.
+   */
   async hasLostRecords(mayLackTombstones: boolean): Promise<boolean> {
     const { start, stable } = await this.#readBounds()
     if (start > this.#offset || !mayLackTombstones) return start > this.#offset

@@ -136,7 +136,9 @@ async function planFailover(
   const { groups, report } = await planGroups(cutover, known)
   const rejections: Rejection[] = []
   // The copy of a topic that the source has deleted lacks nothing that the source still had.
-  const stopped = known.filter(each => each.stop !== null && each.stop !== 'deleted')
+  // If it has none of them, it was probably rebuilt.
+  const isWiped = known.every(each => each.stop === 'deleted')
+  const stopped = known.filter(each => each.stop !== null && (isWiped || each.stop !== 'deleted'))
   if (stopped.length > 0 && !options.allowStopped)
     rejections.push(
       new Rejection(
@@ -276,7 +278,9 @@ async function selectFailover(context: MirrorContext, { topics }: Pick<FailoverO
   return { all, selected, cutover: selected.filter(each => each.state !== 'promoted') }
 }
 
-/** Returns what `failOver` would do to the topics that are not yet promoted, and changes nothing. */
+/**
+ * Returns what `failOver` would do to the topics that are not yet promoted, and changes nothing.
+ */
 export async function rehearseFailover(
   context: MirrorContext,
   options: Omit<FailoverOptions, 'confirm'>,

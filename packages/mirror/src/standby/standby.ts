@@ -9,7 +9,7 @@ import type { StoppedPartition } from '../copy/stops.ts'
 import { type CutoverTopic, withDetails } from '../cutover/details.ts'
 import { compareAccess } from '../inventory/access.ts'
 import { type Checks, withChecks } from '../inventory/items.ts'
-import { readInventories, writeInventory } from '../inventory/store.ts'
+import { readInventories, withoutPromoted, writeInventory } from '../inventory/store.ts'
 import { compareTopics, divideTopics, readListing, requireSource } from '../inventory/topics.ts'
 import { isSameTopic } from '../plan/decision.ts'
 import type { PlanOptions } from '../plan/plan.ts'
@@ -46,6 +46,9 @@ const slow = { intervalMs: 5000, pauseFactor: 4 }
 /** The offsets are as old as one interval and one pass, which must stay below five seconds. */
 const fast = { intervalMs: 2000, pauseFactor: 0.25 }
 
+/** These topics also have metrics of their own, and must not displace the missing ones. */
+const listedFaultsMax = 20
+
 export class Standby {
   readonly #context: MirrorContext
   readonly #options: StandbyOptions
@@ -54,6 +57,8 @@ export class Standby {
   readonly #jobs: Jobs
   readonly #newTopics: NewTopics
   #selection: Selection
+  /** The exclusions that have been reported for matching nothing. */
+  #unmatched: ReadonlySet<string> = new Set()
   #schemasAtMs: CopierFacts['schemasAtMs']
   /** A schema pass that has begun to write, and has subjects in IMPORT mode until it ends. */
   #schemaWrites: Promise<unknown> | null = null
@@ -92,7 +97,7 @@ export class Standby {
       const job = { action: 'copy the schemas', kinds: ['subject'], ...slow, pass } as const
       jobs.add(job, resumesSchemas ? 0 : slow.intervalMs)
     }
-    jobs.add({ action: 'mirror all topics', kinds: ['topic'], ...slow, pass: () => this.#follow() })
+    jobs.add({ action: 'copy all topics', kinds: ['topic'], ...slow, pass: () => this.#follow() })
     jobs.add({
       action: 'match the users, ACLs and quotas',
       kinds: ['user', 'acl', 'quota'],
@@ -149,7 +154,9 @@ export class Standby {
       // An interrupted start, or another copier, may have left a mirror that nobody copies.
       const copying = listing.mirrors.filter(at => ['preparing', 'mirroring'].includes(at.state))
       const wanted = new Set(namesOf(copying)).intersection(new Set(names))
-      // A mirror that the user has deleted on the target is reported, but not copied again.
+      // A mirror that the user has deleted on the target is copied again, if the source has it.
+      const gone = new Set(topics).difference(new Set(namesOf(listing.mirrors)))
+      topics.splice(0, topics.length, ...topics.filter(name => !gone.has(name)))
       const added = [...wanted.union(new Set(unmirrored)).difference(new Set(topics))]
       const failure = await this.#newTopics.follow(added, topics).catch(failureMessage)
       if (typeof failure === 'string') for (const name of added) causes.set(name, failure)
@@ -158,24 +165,49 @@ export class Standby {
       if (added.length > 0) listing = { ...listing, mirrors: await describeMirrors(context.target) }
     }
     const { count, differences } = await compareTopics(context, listing, selection, causes)
-    const all = new Map([...this.#copy.faults(), ...differences].map(each => [each.name, each]))
+    const byTopic = new Map(this.#copy.faults().map(each => [each.name, each]))
+    const faults = [...byTopic.values()].slice(0, listedFaultsMax)
+    const all = new Map([...faults, ...differences].map(each => [each.name, each]))
     return { topic: { count, differences: [...all.values()] } }
   }
 
   async #matchAccess(): Promise<Checks | null> {
     const mirrors = await this.#mirroring()
     if (!isUndisturbed(mirrors)) return null
-    const syncs = async (): Promise<boolean> => {
-      if (this.#options.syncAccess !== true) return false
-      await this.#requireOriginalSource(mirrors)
-      this.#context.signal.throwIfAborted()
-      if (isUndisturbed(await this.#mirroring())) return true
-      throw new MirrorConflictError('A promotion has begun.')
-    }
+    const context = this.#context
     await this.#requireOriginalSource(mirrors)
-    const { checks, principal } = await compareAccess(this.#context, this.#selection, syncs)
-    this.#selection = { ...this.#selection, copierPrincipal: principal }
-    return checks
+    const selection = withoutPromoted(this.#selection, await describeMirrors(context.target))
+    const sync = { topics: namesOf(mirrors), findObstacle: () => this.#findSyncObstacle(mirrors) }
+    const result = await compareAccess(
+      context,
+      selection,
+      this.#options.syncAccess ? sync : undefined,
+    )
+    for (const each of new Set(result.unmatched).difference(this.#unmatched))
+      context.onEvent({
+        kind: 'warning',
+        message: `--exclude ${each} matches nothing on either cluster.`,
+      })
+    this.#unmatched = new Set(result.unmatched)
+    this.#selection = { ...this.#selection, copierPrincipal: result.principal }
+    return result.checks
+  }
+
+  async #findSyncObstacle(mirrors: readonly CutoverTopic[]): Promise<string | null> {
+    const { target, signal } = this.#context
+    if (this.#selection.isAssumed)
+      return "--sync-access changes nothing while the mirror's selection is unknown. Restart trimaran mirror run with --topic, or with --topic '*'."
+    await this.#requireOriginalSource(mirrors)
+    const listing = await readListing(this.#context)
+    const { finished } = await divideTopics(target, listing, { topics: [] })
+    const own = listing.mirrors.filter(each => each.sourceClusterId === listing.sourceClusterId)
+    // Revoking the applications that have moved, on the source, must not revoke them here.
+    if (finished.length > 0 || own.some(each => each.state === 'promoted'))
+      return '--sync-access changes nothing once a topic has been promoted. Make this change yourself.'
+    if (!isUndisturbed(await this.#mirroring()))
+      throw new MirrorConflictError('A promotion has begun.')
+    signal.throwIfAborted()
+    return null
   }
 
   /** A source that was rebuilt with its cluster ID has no ACLs, and must not erase the target's. */

@@ -1,7 +1,7 @@
 import { decodeInventory, mergeSections } from '@trimaran/metadata/mirror-inventory'
-import { patternTypes, resourceTypes } from '@trimaran/protocol'
+import { aclPermissions, patternTypes, resourceTypes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
-import { accessScope } from '../../src/inventory/access-scope.ts'
+import { accessScope, withRestrictions } from '../../src/inventory/access-scope.ts'
 import {
   checkLeftBehind,
   listRecordedItems,
@@ -9,6 +9,7 @@ import {
   withChecks,
 } from '../../src/inventory/items.ts'
 import { encodeInventory, recordedSelection } from '../../src/inventory/store.ts'
+import { indexPatterns, matchesAny } from '../../src/plan/selection.ts'
 
 const minutes = count => count * 60_000
 const named = (...names) => ({
@@ -88,18 +89,26 @@ test('a mirror without a recorded selection is assumed to cover all topics', () 
 
 test('the kind of a pattern may have any letter case, and must be known', () => {
   const parse = (...patterns) => parseItemPatterns('--exclude', patterns, ['user', 'acl'])
-  expect(parse('a*', 'User:Bob', 'ACL:User:x')).toEqual(['a*', 'user:Bob', 'acl:User:x'])
+  expect(parse('a*', 'User:Bob', 'ACL:user:x', 'acl:y', 'acl:*', 'acl:Group:g')).toEqual([
+    'a*',
+    'user:Bob',
+    'acl:User:x',
+    'acl:User:y',
+    'acl:*',
+    'acl:Group:g',
+  ])
   for (const each of ['users:bob', 'user:', ':a'])
     expect(() => parse(each)).toThrow('one of user:NAME, acl:NAME')
 })
 
+const acl = (user, type, pattern) => ({
+  principal: `User:${user}`,
+  resourceType: resourceTypes[type],
+  resourceName: pattern.replace(/(?<=.)\*$/, ''),
+  patternType: patternTypes[/.\*$/.test(pattern) ? 'prefixed' : 'literal'],
+})
+
 test('a mirror of some topics covers only the principals that have a rule for them', () => {
-  const acl = (user, type, pattern) => ({
-    principal: `User:${user}`,
-    resourceType: resourceTypes[type],
-    resourceName: pattern.replace(/(?<=.)\*$/, ''),
-    patternType: patternTypes[/.\*$/.test(pattern) ? 'prefixed' : 'literal'],
-  })
   const covered = [
     acl('a', 'topic', 'shop.orders'),
     acl('a', 'group', 'g'),
@@ -113,8 +122,49 @@ test('a mirror of some topics covers only the principals that have a rule for th
     acl('excluded', 'topic', 'shop.orders'),
   ]
   const selection = { topics: ['shop.*'], exclude: ['shop.secret*', 'acl:User:excluded'] }
-  const scope = accessScope(selection, [...covered, ...others])
+  const scope = accessScope(selection, { source: covered, target: others })
   expect([...covered, ...others].filter(scope.acl)).toEqual(covered)
   expect(['a', 'd'].map(scope.user)).toEqual([true, false])
   expect([{ user: 'a' }, { 'client-id': 'a' }].map(scope.quota)).toEqual([true, false])
+})
+
+test("without the source's ACLs, a mirror of some topics covers all users", () => {
+  const scope = accessScope({ topics: ['shop.*'], exclude: [] }, { source: [], target: [] })
+  expect(scope.user('anyone')).toBe(true)
+})
+
+test('a DENY outside of the selection is copied if a copied ALLOW would otherwise grant more', () => {
+  const deny = (...rule) => ({ ...acl(...rule), permissionType: aclPermissions.deny })
+  const needed = [
+    acl('a', 'topic', '*'),
+    acl('*', 'topic', 'shop.orders'),
+    acl('*', 'group', '*'),
+    deny('a', 'topic', 'secret'),
+    deny('*', 'topic', 'private*'),
+    deny('b', 'group', 'g'),
+  ]
+  const source = [...needed, deny('b', 'topic', 'secret'), acl('b', 'topic', 'other')]
+  const scope = accessScope({ topics: ['shop.*'], exclude: [] }, { source, target: [] })
+  expect(withRestrictions(source, scope.acl)).toEqual(needed)
+})
+
+test("one copier's exclusion does not cancel the selection of another", () => {
+  const selections = [
+    { topics: ['*'], exclude: ['big*', 'secret'] },
+    { topics: ['big*'], exclude: [] },
+  ]
+  const inventories = selections.map(each => inventoryOf({}, each))
+  expect(recordedSelection(inventories, []).exclude).toEqual(['secret'])
+})
+
+test('the index of patterns agrees with a comparison of every pair', () => {
+  const names = ['a', 'b', 'aa', 'ab', 'ba', 'abb']
+  const all = [...names, '*', ...names.map(each => `${each}*`)]
+  for (const patterns of all.flatMap(first => all.map(second => [first, second, 'bb']))) {
+    const { contains, overlaps } = indexPatterns(patterns)
+    expect(all.filter(contains)).toEqual(all.filter(other => matchesAny(patterns, other)))
+    expect(all.filter(overlaps)).toEqual(
+      all.filter(other => contains(other) || patterns.some(each => matchesAny([other], each))),
+    )
+  }
 })

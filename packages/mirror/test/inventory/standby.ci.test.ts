@@ -35,7 +35,7 @@ async function secured(users) {
     command([...line.split(' '), '-b', bootstrapServers, '--command-config', file], input)
   const succeed = async (line, input?) => {
     const { code, stdout, stderr } = await cli(line, input)
-    expect(code, stdout + stderr).toBe(0)
+    expect({ code, output: stdout + stderr }).toEqual({ code: 0, output: expect.any(String) })
   }
   const asSource = `--source ${bootstrapServers} --source-config ${file}`
   return { cluster, connect, cli, succeed, asSource, admin: await connect() }
@@ -150,6 +150,27 @@ test('users and ACLs are compared, and copied only with --sync-access', async ()
   await to.succeed('users delete app')
   await expectDifferences([])
   await to.succeed(`mirror promote --dry-run --quiet-period 0 ${from.asSource}`)
+})
+
+test('a recreated topic is copied again once it is deleted, and a promotion ends the sync', async () => {
+  const { from, to, start, expectDifferences, mirrored } = await setUp()
+  await from.cluster.createTopic({ name: 'shop.other', partitions: 1 })
+  start({ exclude: ['user:*'], syncAccess: true })
+  await expect.poll(mirrored, patiently).toHaveLength(2)
+  await from.succeed('topics delete shop.other')
+  await from.cluster.createTopic({ name: 'shop.other', partitions: 1 })
+  await expectDifferences(['topic shop.other'])
+  await to.succeed('topics delete shop.other')
+  await expectDifferences([])
+  await expect.poll(mirrored, patiently).toHaveLength(2)
+
+  await from.succeed('acls allow app read --group app')
+  const appRules = async () => (await describeAcls(to.admin, [{ principal: 'User:app' }])).length
+  await expect.poll(appRules, patiently).toBe(3)
+  await to.succeed(`mirror promote -t shop.orders --yes --quiet-period 0 ${from.asSource}`)
+  await from.succeed('acls delete --user app --yes')
+  await expectDifferences(['acl User:app'])
+  expect(await appRules()).toBe(3)
 })
 
 test("a source that has lost its topics does not erase the target's ACLs", async () => {

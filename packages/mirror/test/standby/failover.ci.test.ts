@@ -226,18 +226,22 @@ test('a stopped partition and a split group each need their own consent', async 
   expect([await a.state(), await b.state()]).toEqual(['promoted', 'mirroring'])
 })
 
-test('a topic that the source has deleted neither blocks the failover nor ages its report', async () => {
-  const { name, source, context, cli, state } = await mirrored()
+test('a topic that the source has deleted blocks no failover, unless it has deleted all', async () => {
+  const [{ name, source, context, cli, state }, live] = [await mirrored(), await mirrored()]
   await source.cluster.deleteTopic(name)
   const stops = new Map([[`${name}-0`, { kind: 'deleted' }]])
-  await observeSource(context, await describeMirrors(context.target, [name]), {
-    stops,
-    schemasAtMs: null,
-  })
-  const { code, stdout } = await cli('promote --source-lost --yes')
+  const mirrors = await describeMirrors(context.target, [name])
+  await observeSource(context, mirrors, { stops, schemasAtMs: null })
+  expect((await cli('promote --source-lost --yes')).stderr).toContain('--allow-stopped')
+  const { code, stdout } = await cli(`promote --source-lost --yes -t ${live.name}`)
   expect([code, await state()]).toEqual([0, 'promoted'])
   expect(stdout).toContain(`The source had deleted ${name}.`)
-  expect(stdout).not.toContain('The target lacks')
+})
+
+test('a copy in the wrong direction is rejected', async () => {
+  const { context } = await mirrored()
+  const swapped = { ...context, source: context.target, target: context.source }
+  await expect(runMirror(swapped, { topics: [] })).rejects.toThrow('Swap --source')
 })
 
 test('the command needs consent but no --source, and shows a missing figure as unknown', async () => {

@@ -100,6 +100,7 @@ test('a compacted topic that has lost records since the failover is not salvaged
   await command(`topics truncate ${name} --yes -b ${target.cluster.bootstrapServers}`)
   expect(await save()).toEqual({
     partitions: [],
+    schemaCount: 0,
     problems: [expect.stringContaining('could therefore revive a deleted key')],
   })
 })
@@ -131,4 +132,11 @@ test('records are not copied if the target has given their schema IDs to other s
   const schemas = { check: async () => ({ issues }) }
   await expect(save({ schemas })).rejects.toThrow(/IDs conflict.*encode them again/s)
   expect(await values()).toEqual(['first'])
+})
+
+test('a missing schema is copied even if no record is missing', async () => {
+  const { save } = await failedOver({}, [])
+  const schemas = { check: async () => ({ issues: [], imports: [{}] }), copy: vi.fn<() => void>() }
+  expect(await save({ schemas })).toEqual({ partitions: [], schemaCount: 1, problems: [] })
+  expect(schemas.copy).toHaveBeenCalledOnce()
 })

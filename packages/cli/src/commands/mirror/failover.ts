@@ -49,8 +49,10 @@ function lossTable({ partitions }: Failover): string {
 }
 
 /** The figures of a topic that the source has deleted would only hide those of the others. */
-const livePartitions = ({ partitions }: Failover) =>
-  partitions.filter(each => each.stop !== 'deleted')
+function livePartitions({ partitions }: Failover): Failover['partitions'] {
+  const live = partitions.filter(each => each.stop !== 'deleted')
+  return live.length > 0 ? live : partitions
+}
 
 function describeLag(failover: Failover): string {
   const partitions = livePartitions(failover)

@@ -1,5 +1,6 @@
 /** Connects the schema copy to the registries of both clusters. */
 import { sleepFor } from '@trimaran/common'
+import { printable } from '@trimaran/common/printable'
 import { CliError, exitCodes, UsageError } from '@trimaran/common/tool'
 import type { MirrorContext } from '@trimaran/mirror/context'
 import type { SchemaAccess } from '@trimaran/mirror/schemas'
@@ -34,7 +35,7 @@ function connect(side: 'source' | 'target', urls: readonly string[], security: S
       const { status } = response
       if (status === 401 || status === 403)
         throw new CliError(
-          `The ${side} registry denied ${request.method} ${request.url} with status ${status}. Check basic.auth.user.info in ${configOption}, and that user's permissions.`,
+          `The ${side} registry denied ${request.method} ${request.url} with status ${status}: ${printable(response.body.slice(0, 300))}. Check basic.auth.user.info in ${configOption}, and that user's permissions.`,
         )
       const backoffMs = retryBackoffsMs[attempt]
       if ((status !== 429 && status < 500) || backoffMs === undefined) return response

@@ -19,9 +19,13 @@ export function printRehearsal(
   printLine(`Would promote ${formatCount(topics.length, 'topic')}: ${listNames(topics)}.`)
   for (const each of effects) printLine(printableLines(each))
   if (leftBehind.length > 0) printLine('\nThe target differs from the source in these items:')
-  for (const each of leftBehind) printLine(`  ${printable(describeItem(each))}`)
+  const items = new Set(leftBehind.map(each => printable(describeItem(each))))
+  for (const each of items) printLine(`  ${each}`)
   printLine()
-  for (const each of rejections) printLine(`${red('rejected:')} ${printableLines(each)}`)
+  for (const each of rejections) {
+    const lines = each.split('\n').filter(line => !items.has(line))
+    printLine(`${red('rejected:')} ${printableLines(lines.join('\n'))}`)
+  }
   printLine(
     `The promotion would ${rejections.length > 0 ? 'be rejected' : 'pass its checks'} now. Nothing was changed.`,
   )

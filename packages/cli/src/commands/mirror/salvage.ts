@@ -27,15 +27,16 @@ function describePlan({ partitions }: Salvage): string {
   ].join('\n\n')
 }
 
-function describeResult({ partitions }: Salvage, isDryRun: boolean): string {
+function describeResult({ partitions, schemaCount }: Salvage, mode: 'planned' | 'done'): string {
   const sum = (field: 'recordCount' | 'skippedCount'): number =>
     partitions.reduce((total, each) => total + each[field], 0)
-  const [copy, skip] = isDryRun ? ['Would copy', 'skip'] : ['Copied', 'skipped']
+  const [copy, skip] = mode === 'planned' ? ['Would copy', 'skip'] : ['Copied', 'skipped']
   const skipped =
     sum('skippedCount') > 0
       ? `, and ${skip} ${formatCount(sum('skippedCount'), 'record')} whose keys have newer values`
       : ''
-  return `${copy} ${formatCount(sum('recordCount'), 'record')}${skipped}.${isDryRun ? ' Nothing was changed.' : ''}`
+  const schemas = schemaCount > 0 ? `${formatCount(schemaCount, 'schema version')} and ` : ''
+  return `${copy} ${schemas}${formatCount(sum('recordCount'), 'record')}${skipped}.`
 }
 
 export async function salvageRecords(options: Options): Promise<void> {
@@ -45,8 +46,8 @@ export async function salvageRecords(options: Options): Promise<void> {
       topics: options.topic,
       schemas: await connectSchemas(options, context, { isAddOnly: true }),
       confirm(plan) {
-        context.onEvent({ kind: 'info', message: 'The target lacks these records:' })
-        printNotice(describePlan(plan))
+        context.onEvent({ kind: 'info', message: describeResult(plan, 'planned') })
+        if (plan.partitions.length > 0) printNotice(describePlan(plan))
         return confirm('Append them to the target?', options)
       },
     }),
@@ -55,5 +56,9 @@ export async function salvageRecords(options: Options): Promise<void> {
   if (options.json === true) return printJson(result)
   if (options.dryRun === true && result.partitions.length > 0) printLine(describePlan(result))
   for (const each of result.problems) printLine(`${red('error:')} ${printable(each)}`)
-  printLine(describeResult(result, options.dryRun === true))
+  printLine(
+    options.dryRun === true
+      ? `${describeResult(result, 'planned')} Nothing was changed.`
+      : describeResult(result, 'done'),
+  )
 }
