@@ -42,7 +42,7 @@ export interface ClientRatesReport {
   readonly unresponsiveNodes: readonly NodeId[]
   /** Nodes that run a release before 0.8.0. */
   readonly unsupportedNodes: readonly NodeId[]
-  /** Nodes that have discarded the counts of light clients. */
+  /** Nodes that have discarded the counts of light clients or partitions. */
   readonly overflowedNodes: readonly NodeId[]
   readonly hasHiddenTopics: boolean
 }
@@ -55,6 +55,16 @@ const comparators = {
   bytes: (a, b) => bytesOf(b) - bytesOf(a) || requestsOf(b) - requestsOf(a),
   requests: (a, b) => requestsOf(b) - requestsOf(a) || bytesOf(b) - bytesOf(a),
 } satisfies Record<string, (a: ClientRate, b: ClientRate) => number>
+
+export class NoClientRatesError extends CliError {
+  /** False if every node responded, but none supports the request. */
+  readonly isOutage: boolean
+
+  constructor(report: ClientRatesReport) {
+    super(['No client rates are available.', ...describeGaps(report)].join(' '))
+    this.isOutage = report.unresponsiveNodes.length > 0
+  }
+}
 
 /** Throws if no node reports rates, because an empty list would suggest an idle cluster. */
 export async function describeClientRates(
@@ -73,20 +83,21 @@ export async function describeClientRates(
   const nodesWhere = (matches: (response: Response | null) => boolean): NodeId[] =>
     [...responses].flatMap(([nodeId, response]) => (matches(response) ? nodeId : []))
   const report = {
-    clients: mergeRates(responses, groupBy).sort(comparators[order]),
+    clients: mergeRates(responses, { topic, groupBy }).sort(comparators[order]),
     unresponsiveNodes: unresponsive,
     unsupportedNodes: nodesWhere(response => response === null),
     overflowedNodes: nodesWhere(response => response?.hasEvicted === true),
     hasHiddenTopics: responses.values().some(response => response?.hasHiddenTopics),
   }
   if (report.unsupportedNodes.length < responses.size) return report
-  throw new CliError(['No client rates are available.', ...describeGaps(report)].join(' '))
+  throw new NoClientRatesError(report)
 }
 
 function mergeRates(
   responses: ReadonlyMap<NodeId, Response | null>,
-  groupBy: NameField | undefined,
+  { topic, groupBy }: Pick<ClientRatesQuery, 'topic' | 'groupBy'>,
 ): ClientRate[] {
+  const addsTopics = topic === undefined && groupBy !== undefined && groupBy !== 'topic'
   const rows = new Map<string, ClientRate>()
   for (const [nodeId, response] of responses) {
     for (const entry of response?.clients ?? []) {
@@ -100,7 +111,8 @@ function mergeRates(
       const key = JSON.stringify(names)
       const row = rows.get(key) ?? { ...names, ...noRates, busiestPartition: null, nodes: [] }
       rows.set(key, row)
-      for (const field of rateFields) row[field] += entry[field]
+      const rates = addsTopics ? withUniqueRequests(entry) : entry
+      for (const field of rateFields) row[field] += rates[field]
       if (!row.nodes.includes(nodeId)) row.nodes.push(nodeId)
       const { busiestPartition: partition, busiestPartitionBytesPerSecond: bytesPerSecond } = entry
       if (groupBy === undefined && bytesPerSecond > (row.busiestPartition?.bytesPerSecond ?? 0))
@@ -109,6 +121,13 @@ function mergeRates(
   }
   return [...rows.values()]
 }
+
+/** A request counts for each of its topics, but it must count once in a sum over topics. */
+const withUniqueRequests = (entry: Response['clients'][number]) => ({
+  ...entry,
+  produceRequestsPerSecond: entry.uniqueProduceRequestsPerSecond,
+  fetchRequestsPerSecond: entry.uniqueFetchRequestsPerSecond,
+})
 
 const noRates = {
   produceBytesPerSecond: 0,
@@ -130,7 +149,7 @@ export function describeGaps(report: ClientRatesReport): string[] {
     ),
     ...about(
       report.overflowedNodes,
-      'had too many clients or partitions to track. Light clients are missing, and rates may be too low.',
+      'had too many clients or partitions to track. Light ones may be missing, rates may be too low, and the busiest partition may be wrong.',
     ),
     ...(report.hasHiddenTopics ? ['Topics that you may not describe are omitted.'] : []),
   ]

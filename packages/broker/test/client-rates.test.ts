@@ -22,10 +22,17 @@ class Recorder {
     this.rates.recordProduce(this.request(clientId), 'orders', partition, bytes, 1)
   }
 
-  report(partition = -1) {
+  /** Records one fetch that returns no records. */
+  poll(clientId: string, topicCount: number): void {
+    const request = this.request(clientId)
+    for (let index = 0; index < topicCount; index++)
+      this.rates.recordFetch(request, `topic-${index}`, 0, 0)
+  }
+
+  report(partition = -1, topic: string | null = 'orders') {
     const image = () => ({ topicsById: { get: name => ({ name }) } })
     const context = { clientRates: this.rates, caller: unrestricted, image }
-    return runToCompletion(reportClientRates({ topic: 'orders', partition }, context))
+    return runToCompletion(reportClientRates({ topic, partition }, context))
   }
 
   rateOf(clientId: string, partition?: number) {
@@ -81,14 +88,60 @@ describe('the counters', () => {
     expect(recorder.report()).toMatchObject({ clients: [], hasEvicted: false })
   })
 
-  test('the rate of a topic stays exact if its partitions exceed their limit', () => {
+  test('the rate of a topic stays exact if its partitions exceed their limit, which is reported', () => {
     const recorder = new Recorder()
     const request = recorder.request('wide')
     for (let partition = 0; partition < 40_000; partition++)
       recorder.rates.recordProduce(request, 'orders', partition, partition === 7 ? 9000 : 10, 1)
     const row = { produceBytesPerSecond: 408_990, produceRequestsPerSecond: 1, busiestPartition: 7 }
-    expect(recorder.report()).toMatchObject({ clients: [row], hasEvicted: false })
+    expect(recorder.report()).toMatchObject({ clients: [row], hasEvicted: true })
     expect(recorder.report(7).hasEvicted).toBe(true)
+  })
+
+  test('interleaved requests for many topics each count once in the unique rates', () => {
+    const recorder = new Recorder()
+    const [first, second, fetch] = [1, 2, 3].map(() => recorder.request('wide'))
+    for (const topic of ['a', 'b', 'c']) {
+      for (const request of [first, second]) recorder.rates.recordProduce(request, topic, 0, 10, 1)
+      recorder.rates.recordFetch(fetch, topic, 0, 0)
+    }
+    const { clients } = recorder.report(-1, null)
+    const total = (field: string) => clients.reduce((sum, each) => sum + each[field], 0)
+    expect(['produceRequestsPerSecond', 'fetchRequestsPerSecond'].map(total)).toEqual([6, 3])
+    expect(['uniqueProduceRequestsPerSecond', 'uniqueFetchRequestsPerSecond'].map(total)).toEqual([
+      2, 1,
+    ])
+  })
+
+  test('idle consumers of many topics do not evict a light producer', () => {
+    const recorder = new Recorder()
+    for (let round = 0; round < 10; round++) {
+      if (round % 4 === 0) recorder.produce('light', 2000)
+      for (let index = 0; index < 20; index++) recorder.poll(`idle-${index}`, 1000)
+      recorder.nowMs += 500
+    }
+    expect(recorder.rateOf('light')).toBe(1200)
+    const { clients, hasEvicted } = recorder.report(-1, null)
+    const polling = clients.filter(each => each.uniqueFetchRequestsPerSecond > 0)
+    expect([polling.length, hasEvicted]).toEqual([20, true])
+  })
+
+  test('a full table admits a fetch with records, and empty fetches once its meters expire', () => {
+    const recorder = new Recorder()
+    recorder.poll('old', 20_000)
+    const request = recorder.request('reader')
+    recorder.rates.recordFetch(request, 'other', 0, 0)
+    recorder.rates.recordFetch(request, 'orders', 0, 0)
+    expect(recorder.report().clients).toEqual([])
+    recorder.rates.recordFetch(request, 'orders', 1, 500)
+    expect(recorder.report().clients).toMatchObject([
+      { fetchBytesPerSecond: 500, fetchRequestsPerSecond: 1 },
+    ])
+
+    recorder.nowMs = 15_000
+    recorder.poll('new', 8192)
+    const { clients, hasEvicted } = recorder.report(-1, null)
+    expect([clients.length, hasEvicted]).toEqual([8192, false])
   })
 
   test('short-lived clients reuse the meters of idle ones', () => {
@@ -174,6 +227,57 @@ describe('the request handlers', () => {
       fetchBytesPerSecond: batchOf(['a']).length,
       fetchRequestsPerSecond: 2,
     })
+  })
+
+  test('a batch for a nonexistent partition counts for its topic only', async () => {
+    const cluster = await start()
+    const records = batchOf(['a'])
+    const topicData = [{ name: 'orders', partitionData: [{ index: 999, records }] }]
+    const request = { transactionalId: null, acks: 1, timeoutMs: 1000, topicData }
+    const produceBytesPerSecond = records.length
+    await cluster.client().call(apis.produce, 9, request)
+    expect((await report(cluster)).clients).toMatchObject([
+      { produceBytesPerSecond, busiestPartition: -1 },
+    ])
+  })
+
+  test('a fetch counts if it is redirected to another rack or its partition does not exist', async () => {
+    const selector = 'org.apache.kafka.common.replica.RackAwareReplicaSelector'
+    const properties = { 'replica.selector.class': selector }
+    const cluster = await start({ brokerCount: 2, racks: ['a', 'b'], properties })
+    const fetch = async (partition: number) => {
+      const partitions = [{ partition, fetchOffset: 0, partitionMaxBytes: 1e6 }]
+      const topics = [{ topic: 'orders', partitions }]
+      const request = { maxWaitMs: 0, minBytes: 1, maxBytes: 1e6, topics, rackId: 'b' }
+      return (await cluster.client().call(apis.fetch, 12, request)).responses[0].partitions[0]
+    }
+    await cluster.clock.run(100)
+    expect((await fetch(0)).preferredReadReplica).toBe(2)
+    expect((await fetch(999)).errorCode).toBe(errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
+    expect((await report(cluster)).clients).toMatchObject([{ fetchRequestsPerSecond: 2 }])
+  })
+
+  test('a rejected AppendAt batch counts, and a query for the offsets does not', async () => {
+    const cluster = await start()
+    const { id: topicId } = await cluster.addTopic('copy', [[1]])
+    const append = async (partition: number, expectedEndOffset: number, records) => {
+      const offsets = { expectedEndOffset, padToOffset: -1, logStartOffset: -1 }
+      const request = { timeoutMs: 1000, partitions: [{ topicId, partition, ...offsets, records }] }
+      return (await cluster.client().call(privateApis.appendAt, 0, request)).partitions[0].errorCode
+    }
+    const { length } = batchOf(['a'])
+    expect(await append(0, -1, null)).toBe(errorCodes.NONE)
+    expect(await append(0, 0, batchOf(['a']))).toBe(errorCodes.POLICY_VIOLATION)
+    expect(await append(999, 0, batchOf(['a']))).toBe(errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
+    expect((await report(cluster)).clients).toMatchObject([
+      {
+        produceBytesPerSecond: 2 * length,
+        produceRecordsPerSecond: 0,
+        produceRequestsPerSecond: 2,
+        busiestPartition: 0,
+        busiestPartitionBytesPerSecond: length,
+      },
+    ])
   })
 
   test('a share fetch counts with or without records', async () => {

@@ -31,6 +31,7 @@ import {
   Pace,
   sleepFor,
   type Steps,
+  type TopicId,
 } from '@trimaran/common'
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
 import {
@@ -80,6 +81,8 @@ interface FetchPlan {
   readonly topics: {
     readonly request: FetchedTopic
     readonly name: string | null
+    /** Null if the topic is unknown or denied. */
+    readonly readableId: TopicId | null
     /** For each partition, its index in `reads`, or its response if it is not read. */
     readonly outcomes: readonly (number | PartitionResponse)[]
   }[]
@@ -304,7 +307,8 @@ function* planReads(
       outcomes.push(outcomeOf(requested))
       if (pace.endsStep()) yield
     }
-    topics.push({ request: topicRequest, name: topic?.name ?? null, outcomes })
+    const readableId = isDenied ? null : (topic?.id ?? null)
+    topics.push({ request: topicRequest, name: topic?.name ?? null, readableId, outcomes })
     yield
   }
   return { reads, topics, hasRedirect, isRackAware: rack !== '', batchBytesMax, pace }
@@ -352,7 +356,7 @@ function* buildResponse(
   const hints = new LeaderHints(context.image(), context.connection.listenerName)
   const responses: Response['responses'][number][] = []
   let sizeBytes = 0
-  for (const { request, name, outcomes } of plan.topics) {
+  for (const { request, name, readableId, outcomes } of plan.topics) {
     const partitions: PartitionResponse[] = []
     for (let index = 0; index < outcomes.length; index++) {
       if (plan.pace.endsStep()) yield
@@ -372,6 +376,8 @@ function* buildResponse(
         sizeBytes += result.records.length
         const redirect = plan.isRackAware ? redirectToLeader(read, result, context) : null
         outcome = redirect ?? readResponse(read, result, hints)
+      } else if (readableId !== null) {
+        context.clientRates.recordFetch(context, readableId, outcome.partitionIndex, 0)
       }
       partitions.push(outcome)
       // A session's first response is complete, but the session still caches what was sent.

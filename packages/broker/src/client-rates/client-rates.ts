@@ -6,21 +6,21 @@
 import type { Clock, TopicId } from '@trimaran/common'
 import type { ConnectionContext } from '@trimaran/protocol/connection'
 import type { RequestOrigin } from '../dispatch/context.ts'
-import { intervalCount, intervalMs, Meter, MeterTable } from './meters.ts'
+import { counters, intervalCount, intervalMs, Meter, MeterTable } from './meters.ts'
 
 /** A client ID can have 32,767 characters. */
 export const clientIdLengthMax = 256
 /** Pairs of a client and a topic. Each takes 1 to 2 kB, depending on the client ID. */
 const topicMetersMax = 8192
 /**
- * Pairs of a client and a partition, of about 350 bytes each. They have their own table, so that a
+ * Pairs of a client and a partition, of about 400 bytes each. They have their own table, so that a
  * heavy client is not lost because its traffic is spread over many partitions.
  */
 const partitionMetersMax = 32_768
 /** A shorter window, just after startup, would turn one request into a high rate. */
 const windowMsMin = 1000
 
-type Origin = Pick<RequestOrigin, 'connection' | 'header' | 'requestNumber'>
+type Origin = Pick<RequestOrigin, 'connection' | 'header' | 'requestNumber' | 'isRateCounted'>
 
 interface Client {
   readonly key: string
@@ -58,6 +58,7 @@ export class ClientRates {
   readonly #lastClients = new WeakMap<ConnectionContext, Client>()
   /** The result of the last lookup, which the other partitions of a request's topic reuse. */
   #meter: TopicMeter | null = null
+  #client: Client | null = null
   #topicId: TopicId | null = null
   #requestNumber = -1
   #interval = 0
@@ -75,34 +76,53 @@ export class ClientRates {
     return { interval, seconds: Math.max(elapsedMs - startMs, windowMsMin) / 1000 }
   }
 
-  /** A rejected batch loads the broker too, so pass its bytes with a record count of 0. */
+  /**
+   * A rejected batch loads the broker too, so pass its bytes with a record count of 0. Pass null
+   * for a partition that does not exist, so that the batch counts only for the topic.
+   */
   recordProduce(
     origin: Origin,
     topicId: TopicId,
-    partition: number,
+    partition: number | null,
     bytes: number,
     recordCount: number,
   ): void {
-    const meter = this.#topicMeter(origin, topicId)
+    const meter =
+      this.#findTopicMeter(origin, topicId) ??
+      this.#assign(this.topicTable.claim(this.#interval), topicId)
     meter.addProduce(this.#interval, meter.countRequest(origin), bytes, recordCount)
+    if (!origin.isRateCounted) meter.addOne(this.#interval, counters.uniqueProduceRequests)
+    origin.isRateCounted = true
+    if (partition === null) return
     this.#partitionMeter(meter, partition).addProduce(this.#interval, 1, bytes, recordCount)
   }
 
   recordFetch(origin: Origin, topicId: TopicId, partition: number, bytes: number): void {
-    const meter = this.#topicMeter(origin, topicId)
+    let meter = this.#findTopicMeter(origin, topicId)
+    if (meter === null) {
+      // If empty fetches could evict, idle consumers of many topics would displace each other and
+      // light producers. The first topic may evict, so that a client that only polls is listed.
+      const mayEvict = bytes > 0 || !origin.isRateCounted
+      const table = this.topicTable
+      const claimed = mayEvict ? table.claim(this.#interval) : table.claimIdle(this.#interval)
+      if (claimed === null) return
+      meter = this.#assign(claimed, topicId)
+    }
     meter.addFetch(this.#interval, meter.countRequest(origin), bytes)
+    if (!origin.isRateCounted) meter.addOne(this.#interval, counters.uniqueFetchRequests)
+    origin.isRateCounted = true
     // The partitions that consumers only wait for would fill the table.
     if (bytes > 0) this.#partitionMeter(meter, partition).addFetch(this.#interval, 1, bytes)
   }
 
-  #topicMeter(origin: Origin, topicId: TopicId): TopicMeter {
+  #findTopicMeter(origin: Origin, topicId: TopicId): TopicMeter | null {
     const isSame = origin.requestNumber === this.#requestNumber && topicId === this.#topicId
-    if (isSame && this.#meter !== null) return this.#meter
+    if (isSame) return this.#meter
     this.#requestNumber = origin.requestNumber
     this.#topicId = topicId
     this.#interval = Math.floor((this.#clock.monotonicMs() - this.#startMs) / intervalMs)
-    const client = this.#clientOf(origin)
-    return (this.#meter = client.topics.get(topicId) ?? this.#addTopicMeter(client, topicId))
+    this.#client = this.#clientOf(origin)
+    return (this.#meter = this.#client.topics.get(topicId) ?? null)
   }
 
   #clientOf({ connection, header }: Origin): Client {
@@ -124,8 +144,9 @@ export class ClientRates {
     return client
   }
 
-  #addTopicMeter(client: Client, topicId: TopicId): TopicMeter {
-    const meter = this.topicTable.claim(this.#interval)
+  /** Gives a claimed meter to the client of the last lookup. */
+  #assign(meter: TopicMeter, topicId: TopicId): TopicMeter {
+    const client = this.#client as Client
     if (meter.owner !== null) {
       const previous = meter.owner.client
       previous.topics.delete(meter.owner.topicId)
@@ -136,7 +157,7 @@ export class ClientRates {
     meter.owner = { client, topicId }
     client.topics.set(topicId, meter)
     this.#clients.set(client.key, client)
-    return meter
+    return (this.#meter = meter)
   }
 
   #partitionMeter({ partitions }: TopicMeter, partition: number): PartitionMeter {

@@ -10,8 +10,11 @@ export const counters = {
   produceRequests: 2,
   fetchBytes: 3,
   fetchRequests: 4,
+  /** These count a request only for its first topic, so they can be added up over topics. */
+  uniqueProduceRequests: 5,
+  uniqueFetchRequests: 6,
   /** Decides which meter is evicted. It must be the last counter, because `reset` keeps it. */
-  weight: 5,
+  weight: 7,
 } as const
 type Counter = (typeof counters)[keyof typeof counters]
 const counterCount = counters.weight + 1
@@ -46,6 +49,11 @@ export class Meter {
     if (interval > this.#interval) this.#advance(interval)
     this.#fetchBytes += bytes
     this.#fetchRequests += requestCount
+  }
+
+  addOne(interval: number, counter: Counter): void {
+    if (interval > this.#interval) this.#advance(interval)
+    this.#add(counter, 1)
   }
 
   /** Returns a counter's total over the window. */
@@ -108,6 +116,9 @@ export class MeterTable<M extends Meter> {
   readonly #create: () => M
   #position = 0
   #evictedInterval = -Infinity
+  #searchInterval = 0
+  /** The number of meters that `claimIdle` has examined in that interval. */
+  #searchedCount = 0
 
   constructor(sizeMax: number, create: () => M) {
     this.#sizeMax = sizeMax
@@ -117,6 +128,24 @@ export class MeterTable<M extends Meter> {
   /** True if counts that belong to the window may have been discarded. */
   hasEvicted(interval: number): boolean {
     return interval - this.#evictedInterval < intervalCount
+  }
+
+  /** Like `claim`, but returns null instead of evicting a meter that is in use. */
+  claimIdle(interval: number): M | null {
+    const { meters } = this
+    if (meters.length < this.#sizeMax) return this.claim(interval)
+    if (interval > this.#searchInterval) {
+      this.#searchInterval = interval
+      this.#searchedCount = 0
+    }
+    // Meters become idle only when an interval ends, so one pass in each interval finds them all.
+    const endCount = Math.min(this.#searchedCount + evictionCandidateCount, meters.length)
+    while (this.#searchedCount < endCount) {
+      const candidate = meters[this.#searchedCount++] as M
+      if (candidate.total(interval, counters.weight) === 0) return candidate
+    }
+    this.#evictedInterval = interval
+    return null
   }
 
   /** Returns a meter for a new key. The caller must remove it from its previous key. */

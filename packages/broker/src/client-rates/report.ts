@@ -37,9 +37,9 @@ export function* reportClientRates(
     const busiest = yield* findBusiestPartition(selected, partitions, window)
     clients.push({ principal, clientId, address, topic, ...rates, ...busiest })
   }
+  // Every row depends on the partition table, for its busiest partition.
   const hasEvicted =
-    topicTable.hasEvicted(firstInterval) ||
-    (isForPartition && partitionTable.hasEvicted(firstInterval))
+    topicTable.hasEvicted(firstInterval) || partitionTable.hasEvicted(firstInterval)
   return { errorCode: errorCodes.NONE, hasEvicted, hasHiddenTopics, clients }
 }
 
@@ -49,6 +49,8 @@ const ratesOf = (meter: Meter, { interval, seconds }: Window) => ({
   produceRequestsPerSecond: meter.total(interval, counters.produceRequests) / seconds,
   fetchBytesPerSecond: meter.total(interval, counters.fetchBytes) / seconds,
   fetchRequestsPerSecond: meter.total(interval, counters.fetchRequests) / seconds,
+  uniqueProduceRequestsPerSecond: meter.total(interval, counters.uniqueProduceRequests) / seconds,
+  uniqueFetchRequestsPerSecond: meter.total(interval, counters.uniqueFetchRequests) / seconds,
 })
 
 function* findBusiestPartition(

@@ -137,6 +137,12 @@ async function advanceLogStart(
   return { errorCode, errorMessage: null }
 }
 
+/** A part without records, such as a query for the offsets, is not a rejected batch. */
+function recordRejected(part: Part, partition: number | null, context: HandlerContext): void {
+  const bytes = part.records?.length ?? 0
+  if (bytes > 0) context.clientRates.recordProduce(context, part.topicId, partition, bytes, 0)
+}
+
 async function appendPartition(
   part: Part,
   timeoutMs: number,
@@ -144,10 +150,15 @@ async function appendPartition(
 ): Promise<Result> {
   const topic = context.image().topicsById.get(part.topicId)
   if (topic === undefined) return failedAppend(errorCodes.UNKNOWN_TOPIC_ID)
-  if (partitionOf(topic, part.partition) === undefined)
+  if (partitionOf(topic, part.partition) === undefined) {
+    recordRejected(part, null, context)
     return failedAppend(errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
+  }
   const checked = check(part, context)
-  if ('errorCode' in checked) return withOffsets(checked, part, context)
+  if ('errorCode' in checked) {
+    recordRejected(part, part.partition, context)
+    return withOffsets(checked, part, context)
+  }
   const deadlineMs = context.clock.monotonicMs() + timeoutMs
   const sizeBytes = checked.batch.length
   const request = { acks: -1, timeoutMs, partitions: [checked], holdsRequestMemory: true } as const

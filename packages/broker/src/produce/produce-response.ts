@@ -3,7 +3,7 @@ import type { ListNode } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import { CloseConnection } from '@trimaran/protocol/connection'
 import type { AppendResult, OpenProduce, PendingProduce } from '@trimaran/replication'
-import { LeaderHints } from '../metadata/topics.ts'
+import { LeaderHints, partitionOf } from '../metadata/topics.ts'
 import type { TopicMetrics } from '../metrics/metrics.ts'
 import { topicMetricsOf } from '../metrics/topic-metrics.ts'
 import type { Appended } from '../transactions/connection-order.ts'
@@ -117,7 +117,8 @@ function recordClientRate(partition: ProducedPartition, { context }: ProduceJob)
   const { topic, index, sizeBytes, errorCode } = partition
   if (topic.image === undefined) return
   const recordCount = errorCode === errorCodes.NONE ? partition.recordCount : 0
-  context.clientRates.recordProduce(context, topic.image.id, index, sizeBytes, recordCount)
+  const existing = partitionOf(topic.image, index) === undefined ? null : index
+  context.clientRates.recordProduce(context, topic.image.id, existing, sizeBytes, recordCount)
 }
 
 const noEndpoints: LeaderHints['nodes'] = []

@@ -14,7 +14,7 @@ export const describeClientRates = api({
   },
   response: {
     errorCode: int16,
-    /** True if the broker has discarded the counts of light clients, to stay within its limit. */
+    /** True if the broker has discarded counts of light clients or partitions, at its limit. */
     hasEvicted: boolean,
     /** True if traffic is omitted because the caller may not describe its topic. */
     hasHiddenTopics: boolean,
@@ -30,6 +30,12 @@ export const describeClientRates = api({
         produceRequestsPerSecond: float64,
         fetchBytesPerSecond: float64,
         fetchRequestsPerSecond: float64,
+        /**
+         * These count a request only for its first topic, so they can be added up over topics. They
+         * are 0 if a partition is selected.
+         */
+        uniqueProduceRequestsPerSecond: float64,
+        uniqueFetchRequestsPerSecond: float64,
         /** The selected partition with the most produced and fetched bytes; −1 if none has any. */
         busiestPartition: int32,
         busiestPartitionBytesPerSecond: float64,
