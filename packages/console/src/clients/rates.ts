@@ -1,8 +1,13 @@
 /** The route that shows which clients load a topic or partition. */
-import { describeClientRates, describeGaps } from '@trimaran/admin/client-rates'
+import { describeClientRates, describeGaps, NoClientRatesError } from '@trimaran/admin/client-rates'
 import { HttpError } from '../http-error.ts'
 import { integer, oneOf, optional, paginate, paging, text } from '../input.ts'
 import { get } from '../route.ts'
+
+function rethrow(error: unknown): never {
+  if (!(error instanceof NoClientRatesError)) throw error
+  throw new HttpError(error.isOutage ? 503 : 501, error.message)
+}
 
 export const clientRates = get({
   input: {
@@ -22,7 +27,7 @@ export const clientRates = get({
       if (partition !== undefined && partition >= partitions.length)
         throw new HttpError(404, `${topic} has no partition ${partition}.`)
     } else if (partition !== undefined) throw new HttpError(400, 'partition requires topic.')
-    const report = await describeClientRates(client, { topic, partition, order })
+    const report = await describeClientRates(client, { topic, partition, order }).catch(rethrow)
     const { clients, ...gaps } = report
     const searchText = search.toLowerCase()
     const rows = clients.filter(row =>

@@ -1,7 +1,8 @@
 /** The clients' current rates, for the Clients screen and for a topic's Traffic tab. */
 import type { VNode } from 'preact'
+import { useEffect, useState } from 'preact/hooks'
 import { type ResponseOf, useApi } from '../api.ts'
-import { formatByteRate, formatRate, unknownText } from '../format.ts'
+import { formatByteRate, formatRate } from '../format.ts'
 import {
   Card,
   type Column,
@@ -18,7 +19,7 @@ import { usePaged } from '../paged.tsx'
 type Row = ResponseOf<'clients/rates'>['rows'][number]
 
 const nameColumns: Column<Row>[] = [
-  { title: 'Client ID', cell: row => row.clientId || unknownText, wraps: true },
+  { title: 'Client ID', cell: row => row.clientId || 'none', wraps: true },
   { title: 'User', cell: row => row.principal?.replace(/^User:/, '') },
   { title: 'Address', cell: row => row.address },
 ]
@@ -43,9 +44,7 @@ const rateColumns: Column<Row>[] = [
 const busiestColumn: Column<Row> = {
   title: 'Busiest partition',
   cell: ({ busiestPartition: busiest }) =>
-    busiest === null
-      ? unknownText
-      : `${busiest.partition} (${formatByteRate(busiest.bytesPerSecond)})`,
+    busiest === null ? 'none' : `${busiest.partition} (${formatByteRate(busiest.bytesPerSecond)})`,
 }
 
 const orders = [
@@ -59,6 +58,7 @@ interface ClientRatesProps {
 }
 
 export function ClientRates({ topic }: ClientRatesProps): VNode {
+  const [isHidden, setHidden] = useState(false)
   const { search, page, filter, pager } = usePaged()
   const [chosenOrder] = useQuery('order', 'bytes')
   const [chosenPartition] = useQuery('partition', '')
@@ -67,8 +67,14 @@ export function ClientRates({ topic }: ClientRatesProps): VNode {
   const partition = partitions.includes(chosenPartition) ? chosenPartition : ''
   const selection = { topic: topic?.name, partition: partition ? Number(partition) : undefined }
   const input = { ...selection, search, order, ...page }
-  const query = useApi('clients/rates', input, { keepsPreviousData: true })
-  const controls = (
+  const query = useApi('clients/rates', isHidden ? null : input, { keepsPreviousData: true })
+  // No filter helps a user without the permission, or on a cluster that cannot report rates.
+  const isUnavailable = query.error?.status === 403 || query.error?.status === 501
+  // A topic's tab has other content, so there the card is left out and no longer polls.
+  const isLeftOut = topic !== undefined && (isUnavailable || isHidden)
+  useEffect(() => setHidden(isLeftOut), [isLeftOut])
+  if (isLeftOut) return <></>
+  const controls = !isUnavailable && (
     <>
       {filter('Filter clients')}
       {topic && (
