@@ -125,6 +125,8 @@ export interface RequestOrigin {
   readonly header: RequestHeader
   /** Unique among the requests of this broker, unlike the correlation id. */
   readonly requestNumber: number
+  /** Set by `ClientRates` once it has counted the request for one of its topics. */
+  isRateCounted: boolean
   /** When the request reached this node, on its monotonic clock. */
   readonly arrivedMs: number
   /** Null if no quota applies to the client. */

@@ -542,6 +542,7 @@ function createContext<S extends AdminServices>(
   context.arrivedMs = arrivedMs
   context.header = header
   context.requestNumber = requestNumber
+  context.isRateCounted = false
   context.caller = caller
   context.quota = quota
   return context
