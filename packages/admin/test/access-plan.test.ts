@@ -8,7 +8,9 @@ import {
 import { describe, expect, test } from 'vitest'
 import { describeAccessChange, planAccess } from '../src/declarative/access.ts'
 import { applyAccess } from '../src/declarative/apply-access.ts'
-import { findLockout } from '../src/declarative/lockout.ts'
+import { findLockout, readCaller } from '../src/declarative/lockout.ts'
+import { applyPlan, planCluster } from '../src/declarative/plan.ts'
+import { parseClusterFile } from '../src/declarative/yaml-file.ts'
 import { pairOperations, parseAclResources } from '../src/security/acl-text.ts'
 
 /** Parses `allow ops alter cluster` or `deny * read orders 10.0.0.1`. */
@@ -68,6 +70,114 @@ test('a failure stops only the changes that would be unsafe without it', async (
     'add ACL: allow User:b read on topic b*',
     'delete ACL: deny User:d read on topic t',
   ])
+})
+
+describe('after a failure', () => {
+  const status = (isBad: boolean) => ({
+    errorCode: isBad ? errorCodes.POLICY_VIOLATION : errorCodes.NONE,
+    matchingAcls: [],
+  })
+  const client = {
+    administer: async () => ({ responses: [{ name: 't1', ...status(true) }] }),
+    async request(api, { creations, filters, upsertions, deletions }) {
+      if (api === apis.createAcls) return { results: creations.map(() => status(true)) }
+      if (api === apis.deleteAcls) return { filterResults: filters.map(() => status(false)) }
+      const user = (upsertions?.[0] ?? deletions[0]).name
+      return { results: [{ user, ...status(upsertions?.length > 0) }] }
+    },
+  }
+  async function applied(changes) {
+    const lines: string[] = []
+    const onApplied = change => lines.push(describeAccessChange(change))
+    await applyPlan(client, changes, { onApplied, passwordOf: () => 'secret' })
+    return lines
+  }
+
+  test('a topic that was not deleted keeps its DENY rules', async () => {
+    const rules = ['t1', 't*', '*', 't2', 't'].map(name => `deny a read ${name}`)
+    const deletion = { kind: 'deleteTopic', topic: 't1', partitions: 1 }
+    expect(await applied([deletion, ...plan(rules, [])])).toEqual([
+      'delete ACL: deny User:a read on topic t2',
+      'delete ACL: deny User:a read on topic t',
+    ])
+  })
+
+  test('only the principal whose new ALLOW rule failed keeps its old ones', async () => {
+    expect(await applied(plan(['allow a read t', 'allow b read t'], ['allow a read t*']))).toEqual([
+      'delete ACL: allow User:b read on topic t',
+    ])
+  })
+
+  test('only the user whose new credential failed keeps its old one', async () => {
+    const user = (name: string, mechanism: string) => ({ name, credentials: [{ mechanism }] })
+    const changes = planAccess(
+      { users: [user('a', 'SCRAM-SHA-512')] },
+      { users: [user('a', 'SCRAM-SHA-256'), user('b', 'SCRAM-SHA-256')] },
+      { user: () => true },
+    )
+    expect(await applied(changes)).toEqual(['delete the SCRAM-SHA-256 password of user b'])
+  })
+})
+
+describe('credentials', () => {
+  const stored = [
+    { mechanism: 'SCRAM-SHA-256', iterations: 8192 },
+    { mechanism: 'SCRAM-SHA-512', iterations: 4096 },
+  ]
+  const lines = user =>
+    planAccess(
+      { users: [{ name: 'a', ...user }] },
+      { users: [{ name: 'a', credentials: stored }] },
+    ).map(describeAccessChange)
+
+  test('a reset covers every stored mechanism, unless the file has no password', () => {
+    expect(lines({ credentials: [{ mechanism: 'SCRAM-SHA-512' }], resetsPassword: true })).toEqual([
+      'replace the SCRAM-SHA-256 password of user a, with 8192 iterations',
+      'replace the SCRAM-SHA-512 password of user a, with 4096 iterations',
+    ])
+    expect(lines({ credentials: [], resetsPassword: true })).toEqual([])
+  })
+
+  test('the plan shows a change of the iterations', () => {
+    expect(lines({ credentials: [{ mechanism: 'SCRAM-SHA-512', iterations: 8192 }] })).toEqual([
+      'replace the SCRAM-SHA-512 password of user a, with 8192 iterations (was 4096)',
+    ])
+  })
+})
+
+describe('on Apache Kafka 3.9', () => {
+  /** It hides the authorizer's settings, and allows this client everything. */
+  const kafka = {
+    security: { tls: { context: { cert: 'a certificate' } } },
+    broker: async () => kafka,
+    metadata: async names => ({ brokers: [], topics: names.map(name => ({ name, errorCode: 0 })) }),
+    request: async () => ({
+      errorCode: 0,
+      clusterAuthorizedOperations: -1,
+      results: [{ errorCode: 0, configs: [{ name: 'super.users', isSensitive: true }] }],
+      resources: [],
+      finalizedFeatures: [{ name: 'metadata.version', maxVersionLevel: 21 }],
+      privateApiKeys: [],
+    }),
+  }
+
+  test('a mistyped principal does not pass for a super user', async () => {
+    const before = ['allow ops all cluster', 'allow ops all *']
+    const caller = await readCaller(kafka, before.map(acl), 'User:typo')
+    expect(findLockout(caller, before.map(acl), plan(before, []))).toContain('may be User:ops')
+  })
+
+  test('a topic that nobody may describe proves a stated super user', async () => {
+    const before = ['allow ops all cluster', 'deny ops read t']
+    const caller = await readCaller(kafka, before.map(acl), 'User:root')
+    expect(findLockout(caller, before.map(acl), plan(before, []))).toBeNull()
+  })
+
+  test('a new subnet is reported before it is stored', async () => {
+    const text = 'users: { a: { acls: [{ deny: read, topic: t, host: 10.0.0.0/8 }] } }'
+    const { inactiveAcls } = await planCluster(kafka, parseClusterFile('f', text).desired)
+    expect(inactiveAcls).toEqual([acl('deny a read t 10.0.0.0/8')])
+  })
 })
 
 describe('the lockout check', () => {

@@ -25,7 +25,7 @@ describe('parsing', () => {
   })
 
   test('config values are kept as they were written', () => {
-    const config = '{ a: 9223372036854775807, b: 0.50, c: 010, d: "", e: null, f: no }'
+    const config = '{ a: 9223372036854775807, b: 0.50, c: 010, d: "", f: no }'
     expect(
       Object.fromEntries(parse(`topics: { t: { config: ${config} } }`).topics[0].configs),
     ).toEqual({ a: '9223372036854775807', b: '0.50', c: '010', d: '', f: 'no' })
@@ -52,6 +52,15 @@ describe('parsing', () => {
     ['topics:\n  a:\n    partitions: 1.000\n', /:3: .*whole number/],
     ['topics:\n  a:\n    config: { cleanup.policy: compact,delete }\n', /:3: .*has a comma/],
     ['topics:\n  a:\n    partitions:\u00a03\n    config:\n', /:3: .*non-breaking space/],
+    ['topics:\n  a:\n    config:\n      retention.ms:\n', /:4: .*retention.ms: has no value/],
+    [
+      'users:\n  a:\n    principal: user:a\n    acls: [{ deny: read, topic: t }]',
+      /:4: .*case-sensitive/,
+    ],
+    [
+      'users:\n  a:\n    principal: Group:a\n    quotas: { producer_byte_rate: 1 }',
+      /:4: .*Only a principal of the type User/,
+    ],
     ['topics:\n  a b:\n', /:2: .*not a valid topic name/],
     ['topics:\n  - a\n', /:1: topics: must be a mapping/],
     ['topics:\n  a:\n    config:\n      cleanup.policy: [compact]\n', /:4: .*with commas/],
@@ -77,6 +86,27 @@ describe('parsing', () => {
     [withRule('{ deny: read, topic: a }', 'user:bob'), /:2: .*case-sensitive/],
   ])('%j is rejected with its line', (text, message) => {
     expect(() => parse(text)).toThrow(message)
+  })
+
+  test.each([...'!|>@%`*&]', '!!', '!a!', '!<', '| ', '"a" ', '"\\U', '[a] '])(
+    'an error does not repeat an inline password that starts with %s',
+    start => {
+      for (const text of [`a:\n    password: ${start}Secr3t\n`, `a: { password: ${start}Secr3t }`])
+        expect(() => parse(`users:\n  ${text}`)).toThrow(/^f.yaml:\d(?!.*Secr)/s)
+    },
+  )
+
+  test('an ALLOW rule that is unlikely to match is kept, with a warning', () => {
+    const { acls, warnings } = parse(withRule("{ allow: read, group: 'a,b', topic: 'a-*-b' }"))
+    expect(acls).toHaveLength(2)
+    expect(warnings).toMatchObject([
+      { path: ['users', 'shop', 'acls', 0], message: expect.stringContaining('"a-*-b"') },
+    ])
+  })
+
+  test('the quotas of a user belong to its principal', () => {
+    const text = "users: { a: { principal: 'User:CN=a', quotas: { producer_byte_rate: 1 } } }"
+    expect(parse(text).quotas.map(each => each.entity)).toEqual([{ user: 'CN=a' }])
   })
 
   test('a damaged file is accepted or rejected with a line, but never crashes the parser', async () => {

@@ -45,7 +45,7 @@ topics:
 users:
   a-shop:
     password: { file: password.txt }
-    acls: [{ allow: write, topic: 'a-*' }]
+    acls: [{ allow: write, topic: 'a-*', host: 127.0.0.0/8 }]
     quotas: { producer_byte_rate: 1048576 }
 quotas:
   - { clientId: a-batch, request_percentage: 12.5 }
@@ -94,7 +94,7 @@ users: { b-old: ${user}, outside: ${user} }`),
   })
   // The other overrides equal the defaults, like those that a mirror sets.
   expect((await admin('diff', file)).stdout.split('\n').slice(0, -3)).toEqual([
-    'configure topic b-kept: segment.ms=(default) (was 7654321)',
+    'configure topic b-kept: segment.ms=604800000 (inherited, was 7654321)',
     'delete topic b-old and all of its records',
     'delete the SCRAM-SHA-512 password of user b-old',
     'delete quota consumer_byte_rate of user b-old (was 9)',
@@ -105,6 +105,34 @@ users: { b-old: ${user}, outside: ${user} }`),
   expect(
     await admin('diff', save(`topics: { outside: {} }\nusers: { outside: ${user} }`)),
   ).toMatchObject(matches)
+})
+
+test('the confirmation names the topics that may lose records', async () => {
+  const topics = (configs: Record<string, string>) =>
+    Object.entries(configs).map(([name, config]) => `  e-${name}: { config: { ${config} } }\n`)
+  const file = (configs: Record<string, string>) =>
+    save(`scope: { topics: e-* }\ntopics:\n${topics(configs).join('')}`)
+  const [compact, forever, brief] = [
+    'cleanup.policy: compact',
+    'retention.ms: -1',
+    'retention.ms: 9',
+  ]
+  await admin('apply --yes', file({ compact, forever, brief, cut: '', longer: '', old: '' }))
+  const longer = 'retention.ms: 999999999999'
+  const { stdout, stderr } = await admin(
+    'apply --prune',
+    file({ compact: '', forever: '', brief: '', cut: 'retention.bytes: 9', longer }),
+  )
+  expect(stdout).toContain('e-compact: cleanup.policy=delete (inherited, was compact)')
+  expect(stdout + stderr).toContain('It deletes all records of 1 topic: e-old.')
+  expect(stdout + stderr).toContain('may delete records of 3 topics: e-compact, e-forever, e-cut.')
+})
+
+test('only the first 20 problems are listed', async () => {
+  const topics = Array.from({ length: 25 }, (_, at) => `  f${at}: { config: { colour: red } }\n`)
+  const { stderr } = await admin('apply --yes', save(`topics:\n${topics.join('')}`))
+  expect(stderr.match(/yaml:\d+/g)).toHaveLength(20)
+  expect(stderr).toContain('5 more')
 })
 
 test.each([
@@ -156,6 +184,13 @@ test('an export recreates the cluster, and the caller of apply keeps its access'
   expect(await target.ops('apply --yes --prune', save('scope: { acls: ops }'))).toMatchObject(
     lockedOut,
   )
+
+  await target.admin('acls allow bob read --topic private --topic shared')
+  await target.admin('acls allow eve read --topic shared')
+  const { stderr } = await target.admin('apply --prune --dry-run', save('scope: { acls: bob }'))
+  expect(stderr.match(/all users can access [\w ]+\w/g)).toEqual([
+    'all users can access topic private',
+  ])
 
   const { stdout } = await admin('export')
   const file = save(stdout.replaceAll(/env: PASSWORD_.*/g, 'file: password.txt'))

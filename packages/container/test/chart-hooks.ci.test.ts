@@ -127,6 +127,16 @@ describe('before an upgrade', () => {
   ])('a user with %j is rejected', async (shop, words) => {
     await expect(prepare(emptyNamespace(), { ...usual, users: { shop } })).rejects.toThrow(words)
   })
+
+  test('a rule that is unlikely to match is a warning for ALLOW, and an error for DENY', async () => {
+    const output = vi.spyOn(process.stderr, 'write').mockReturnValue(true)
+    onTestFinished(() => output.mockRestore())
+    const install = rule =>
+      prepare(emptyNamespace(), { ...usual, users: { shop: { acls: [rule] } } })
+    await install({ allow: 'read', group: 'a,b' })
+    expect(output.mock.calls.join()).toContain('users.shop.acls: The rule for "a,b"')
+    await expect(install({ deny: 'read', group: 'a,b' })).rejects.toThrow('cannot match')
+  })
 })
 
 const security = { protocol: 'SASL_PLAINTEXT', users: { admin: { password: 'first' }, alice: {} } }

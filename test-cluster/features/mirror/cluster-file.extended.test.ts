@@ -91,18 +91,26 @@ test.skipIf(!hasApacheKafka).each(['3.9.1', kafkaVersion])(
     expect((await trimaran('export', ...target)).stdout).toBe(text)
 
     const [, secured, , properties] = sourceOptions('reader')
-    const withoutPermission = await trimaran(
-      'diff',
-      file,
-      '-b',
-      secured,
-      '--command-config',
-      properties,
+    const asReader = ['-b', secured, '--command-config', properties]
+    await trimaran('acls', 'deny', 'reader', 'describe-configs', '--cluster', '-b', address)
+    await expect
+      .poll(() => trimaran('diff', file, ...asReader))
+      .toMatchObject({ code: 1, stderr: expect.stringContaining('quotas') })
+
+    writeFileSync(file, 'scope: { acls: reader }')
+    const mistyped = [...asReader, '--caller', 'raeder']
+    expect((await trimaran('apply', file, '--prune', '--dry-run', ...mistyped)).stderr).toContain(
+      'could lock you out',
     )
-    expect(withoutPermission).toMatchObject({ code: 1, stderr: expect.stringContaining('quotas') })
+    writeFileSync(file, 'users: { a: { acls: [{ deny: read, topic: t, host: 10.0.0.0/8 }] } }')
+    const withSubnet = await trimaran('apply', file, '--dry-run', '-b', address)
+    expect(withSubnet.stderr.includes('does not enforce subnets')).toBe(version === '3.9.1')
 
     writeFileSync(file, changed)
-    expect(await trimaran('diff', file, '-b', address)).toMatchObject({ code: 4 })
+    expect(await trimaran('diff', file, '-b', address)).toMatchObject({
+      code: 4,
+      stdout: expect.stringContaining('segment.ms=604800000 (inherited, was 7654321)'),
+    })
     expect(await trimaran('apply', file, '--prune', '--yes', '-b', address)).toMatchObject({
       code: 0,
     })

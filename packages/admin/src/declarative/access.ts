@@ -18,7 +18,10 @@ export interface UserCredentials {
     readonly mechanism: string
     readonly iterations?: number | undefined
   }[]
-  /** Passwords cannot be read, so the caller says if a stored one must be replaced. */
+  /**
+   * Passwords cannot be read, so the caller says if the stored one must be replaced. That includes
+   * the mechanisms that are stored but not listed. It has no effect if none is listed.
+   */
   readonly resetsPassword?: boolean
 }
 
@@ -53,6 +56,8 @@ export interface CredentialChange {
   readonly user: string
   readonly mechanism: string
   readonly iterations?: number | undefined
+  /** Present if the change replaces the iteration count. */
+  readonly previousIterations?: number
 }
 
 export type AccessChange = AclChange | QuotaChange | CredentialChange
@@ -144,24 +149,32 @@ function planUsers(
 ) {
   const index = (all: readonly UserCredentials[]) => {
     const byName = new Map(all.map(user => [user.name, user.credentials]))
-    return (name: string, mechanism: string) =>
-      byName.get(name)?.find(each => each.mechanism === mechanism)
+    return (name: string) => byName.get(name) ?? []
   }
-  const [wanted, found] = [index(desired), index(actual)]
+  const [wantedOf, storedOf] = [index(desired), index(actual)]
+  const unlistedOf = (user: string) =>
+    storedOf(user).filter(
+      stored => !wantedOf(user).some(each => each.mechanism === stored.mechanism),
+    )
   return {
-    added: desired.flatMap(({ name: user, credentials, resetsPassword }) =>
-      credentials.flatMap(({ mechanism, iterations }): CredentialChange[] => {
-        const stored = found(user, mechanism)
-        if (stored === undefined) return [{ kind: 'addCredential', user, mechanism, iterations }]
-        const count = iterations ?? stored.iterations
-        return resetsPassword === true || count !== (stored.iterations ?? count)
-          ? [{ kind: 'resetCredential', user, mechanism, iterations: count }]
-          : []
-      }),
-    ),
-    removed: actual.flatMap(({ name: user, credentials }) =>
-      credentials
-        .filter(({ mechanism }) => !wanted(user, mechanism) && mayRemove?.(user) === true)
+    added: desired.flatMap(({ name: user, credentials, resetsPassword = false }) => {
+      // These come first, because a caller that resets itself is connected with a listed one.
+      const unlisted = resetsPassword && credentials.length > 0 ? unlistedOf(user) : []
+      return [...unlisted, ...credentials].flatMap(
+        ({ mechanism, iterations }): CredentialChange[] => {
+          const stored = storedOf(user).find(each => each.mechanism === mechanism)
+          if (stored === undefined) return [{ kind: 'addCredential', user, mechanism, iterations }]
+          const count = iterations ?? stored.iterations
+          const reset = { kind: 'resetCredential', user, mechanism, iterations: count } as const
+          if (stored.iterations !== undefined && stored.iterations !== count)
+            return [{ ...reset, previousIterations: stored.iterations }]
+          return resetsPassword ? [reset] : []
+        },
+      )
+    }),
+    removed: actual.flatMap(({ name: user }) =>
+      unlistedOf(user)
+        .filter(() => mayRemove?.(user) === true)
         .map(({ mechanism }): CredentialChange => ({ kind: 'removeCredential', user, mechanism })),
     ),
   }
@@ -169,7 +182,8 @@ function planUsers(
 
 /**
  * Returns the changes in the order in which they must be applied. DENY rules are added first and
- * removed last, so that access never exceeds what the old or the new state allows.
+ * removed last, so that no ALLOW rule is in effect without the DENY rules that limit it. Removing a
+ * resource's last ACL can still widen access, which `describeOpenResources` detects.
  */
 export function planAccess(
   desired: Access,
@@ -192,7 +206,10 @@ function changeText(change: AccessChange): string {
     return `set ${quota} to ${value}${previous === null ? '' : ` (was ${previous})`}`
   }
   const verb = { addCredential: 'add', resetCredential: 'replace', removeCredential: 'delete' }
-  return `${verb[change.kind]} the ${change.mechanism} password of user ${change.user}`
+  const { kind, mechanism, user, iterations, previousIterations } = change
+  const count = iterations === undefined ? '' : `, with ${iterations} iterations`
+  const was = previousIterations === undefined ? '' : ` (was ${previousIterations})`
+  return `${verb[kind]} the ${mechanism} password of user ${user}${count}${was}`
 }
 
 /** Returns one printable line, such as `add ACL: allow User:alice read on topic orders`. */

@@ -2,7 +2,7 @@
 import { formatKafkaError, type ClusterClient } from '@trimaran/client'
 import { userPrincipal } from '@trimaran/common'
 import { CliError } from '@trimaran/common/tool'
-import { type Acl, errorCodes, resourceTypes } from '@trimaran/protocol'
+import { type Acl, errorCodes, patternTypes, resourceTypes } from '@trimaran/protocol'
 import { errorMessageOf, ResponseError, type ItemStatus } from '../client.ts'
 import { findInactiveSubnets, tryCreateAcls, tryDeleteAcls } from '../security/acls.ts'
 import { alterQuotas } from '../security/quotas.ts'
@@ -34,6 +34,8 @@ export interface ApplyOptions<Change> {
   readonly onApplied?: (change: Change) => void
   /** The failures of an earlier part of the same plan. */
   readonly earlierFailures?: readonly Failure<Change>[]
+  /** The topics that an earlier part of the same plan failed to delete. */
+  readonly undeletedTopics?: readonly string[]
 }
 
 /** The controller accepts at most 10,000 records per request. */
@@ -69,11 +71,19 @@ function splitIntoRequests(changes: readonly AccessChange[]): AccessChange[][] {
   return requests
 }
 
-/** Finds the changes that would widen access, or lock the caller out, after an earlier failure. */
+/** Finds the changes that would widen access, or lock someone out, after an earlier failure. */
 class Dependencies {
   /** The principals, by resource type, whose access is wider than planned. */
   readonly #unrestricted = new Map<number, Set<string>>()
+  /** A removal may be one half of a replacement, so these keep what they have. */
+  readonly #principalsLackingAllow = new Set<string>()
+  readonly #usersLackingCredential = new Set<string>()
+  readonly #undeletedTopics: ReadonlySet<string>
   #lacksClusterAllow = false
+
+  constructor(undeletedTopics: readonly string[]) {
+    this.#undeletedTopics = new Set(undeletedTopics)
+  }
 
   recordFailure(change: AccessChange): void {
     const record = (type: number, principal: string) =>
@@ -83,10 +93,14 @@ class Dependencies {
       )
     if (change.kind === 'removeCredential')
       for (const type of Object.values(resourceTypes)) record(type, userPrincipal(change.user))
+    if (change.kind === 'addCredential') this.#usersLackingCredential.add(change.user)
     if (!('acl' in change)) return
     const { acl, kind } = change
     if (isDeny(acl) === (kind === 'addAcl')) record(acl.resourceType, acl.principal)
-    else if (kind === 'addAcl' && isOnCluster(acl)) this.#lacksClusterAllow = true
+    else if (kind === 'addAcl') {
+      this.#principalsLackingAllow.add(acl.principal)
+      this.#lacksClusterAllow ||= isOnCluster(acl)
+    }
   }
 
   isBlocked(change: AccessChange): boolean {
@@ -94,10 +108,23 @@ class Dependencies {
       return [...this.#unrestricted.keys()].some(resourceType =>
         this.#overlaps({ resourceType, principal: userPrincipal(change.user) }),
       )
+    if (change.kind === 'removeCredential') return this.#usersLackingCredential.has(change.user)
     if (!('acl' in change)) return false
     const { acl, kind } = change
-    if (isDeny(acl) === (kind === 'removeAcl')) return this.#overlaps(acl)
-    return kind === 'removeAcl' && isOnCluster(acl) && this.#lacksClusterAllow
+    if (kind === 'addAcl') return !isDeny(acl) && this.#overlaps(acl)
+    if (isDeny(acl)) return this.#overlaps(acl) || this.#coversUndeletedTopic(acl)
+    return (
+      this.#principalsLackingAllow.has(acl.principal) ||
+      (isOnCluster(acl) && this.#lacksClusterAllow)
+    )
+  }
+
+  #coversUndeletedTopic({ resourceType, resourceName, patternType }: Acl): boolean {
+    const topics = this.#undeletedTopics
+    if (resourceType !== resourceTypes.topic) return false
+    if (patternType === patternTypes.prefixed)
+      return topics.values().some(name => name.startsWith(resourceName))
+    return resourceName === '*' ? topics.size > 0 : topics.has(resourceName)
   }
 
   #overlaps({ resourceType, principal }: Pick<Acl, 'resourceType' | 'principal'>): boolean {
@@ -108,7 +135,7 @@ class Dependencies {
 }
 
 export const inactiveSubnetProblem =
-  'The ACL is stored, but the cluster does not enforce subnets. See trimaran acls enforce-subnets, or use single IP addresses.'
+  'This cluster does not enforce subnets, so the ACL has no effect. Use single IP addresses or, on Trimaran, see trimaran acls enforce-subnets.'
 
 async function sendAcls(client: ClusterClient, changes: readonly AclChange[]) {
   const acls = changes.map(({ acl }) => acl)
@@ -155,7 +182,7 @@ export async function applyAccess(
   options: ApplyOptions<AccessChange> = {},
 ): Promise<Failure<AccessChange>[]> {
   const failures: Failure<AccessChange>[] = []
-  const dependencies = new Dependencies()
+  const dependencies = new Dependencies(options.undeletedTopics ?? [])
   for (const { change } of options.earlierFailures ?? []) dependencies.recordFailure(change)
   for (const request of splitIntoRequests(changes)) {
     const { blocked = [], ready = [] } = Object.groupBy(request, change =>

@@ -18,7 +18,7 @@ import {
 } from '../security/acl-text.ts'
 import type { AclResource } from '../security/acls.ts'
 import { ipQuotaKey, type QuotaEntity, type Quotas } from '../security/quotas.ts'
-import { entityKey, entityText, type UserCredentials } from './access.ts'
+import { entityKey, entityText, isDeny, type UserCredentials } from './access.ts'
 import type { AclRule, ClusterFile, QuotaEntry, TopicEntry, UserEntry } from './file-schema.ts'
 import type { DesiredTopic } from './topics.ts'
 
@@ -53,6 +53,8 @@ export interface DesiredState {
   readonly acls: readonly Acl[]
   readonly quotas: readonly Quotas[]
   readonly users: readonly DesiredUser[]
+  /** The ALLOW rules that are unlikely to match. */
+  readonly warnings: readonly Pick<FileMistake, 'path' | 'message'>[]
 }
 
 export const defaultMechanism = 'SCRAM-SHA-512'
@@ -85,27 +87,34 @@ function resourcesOf(rule: AclRule): AclResource[] {
   return rule.cluster === true ? [...resources, { ...cluster, patternType }] : resources
 }
 
-function checkAcl(acl: Acl, isPrincipalExact: boolean): void {
-  if (!isUsableHost(acl.host))
-    throw new UsageError(`"${acl.host}" is not an IP address, a subnet such as 10.0.0.0/8, or *.`)
-  const mistake = findAclMistake(isPrincipalExact ? { ...acl, principal: 'User:*' } : acl, {
-    isPrincipalExact,
-    isNameExact: false,
-    exactPrincipalAdvice: 'if this is the exact name, repeat it as "principal: User:NAME"',
-    exactNameAdvice: 'if this is the exact name, add "exact: literal" or "exact: prefixed"',
-    resourceAdvice: 'write NAME, PREFIX* or *, or a list of them',
-  })
-  if (mistake !== null)
-    throw new UsageError(`The rule for "${acl.resourceName}" cannot match as intended: ${mistake}.`)
+/**
+ * Returns why one of the ACLs cannot match what it appears to name, or null. Like `initial.acls`,
+ * it throws a `UsageError` instead for a DENY rule, which would leave a resource unprotected.
+ */
+export function checkAcls(acls: readonly Acl[], isPrincipalExact: boolean): string | null {
+  let warning: string | null = null
+  for (const acl of acls) {
+    if (!isUsableHost(acl.host))
+      throw new UsageError(`"${acl.host}" is not an IP address, a subnet such as 10.0.0.0/8, or *.`)
+    // A custom principal builder may use other types, but "user" is a misspelling.
+    const hasOtherType = isPrincipalExact && !/^\s*user\s*:/i.test(acl.principal)
+    const mistake = findAclMistake(hasOtherType ? { ...acl, principal: 'User:*' } : acl, {
+      isPrincipalExact,
+      isNameExact: false,
+      exactPrincipalAdvice: 'if this is the exact name, repeat it as "principal: User:NAME"',
+      exactNameAdvice: 'if this is the exact name, add "exact: literal" or "exact: prefixed"',
+      resourceAdvice: 'write NAME, PREFIX* or *, or a list of them',
+    })
+    if (mistake === null) continue
+    const problem = `The rule for "${acl.resourceName}" cannot match as intended: ${mistake}.`
+    if (isDeny(acl)) throw new UsageError(problem)
+    warning ??= problem
+  }
+  return warning
 }
 
-/** Throws a `UsageError` if the rule cannot match what it appears to name. */
-export function expandRule(
-  rule: AclRule,
-  principal: string,
-  isPrincipalExact: boolean,
-  countMax = aclsMax,
-): Acl[] {
+/** Throws a `UsageError` if the rule is incomplete, or its operations do not fit its resources. */
+export function expandRule(rule: AclRule, principal: string, countMax = aclsMax): Acl[] {
   const [resources, hosts] = [resourcesOf(rule), toArray(rule.host ?? '*')]
   if (resources.length === 0)
     throw new UsageError('A rule needs a topic, a group, a transactionalId or "cluster: true".')
@@ -136,7 +145,6 @@ export function expandRule(
           permissionType,
         })
   }
-  if (rule.exact === undefined) for (const acl of acls) checkAcl(acl, isPrincipalExact)
   return acls
 }
 
@@ -186,14 +194,15 @@ function toQuotas({ user, clientId, ip, ...limits }: QuotaEntry): Quotas {
 const toTopic = (name: string, { config, ...sizes }: TopicEntry): DesiredTopic => ({
   ...sizes,
   name,
-  configs: Object.entries(config ?? {}).flatMap(([key, value]) =>
+  // In Helm values, null removes a key that an earlier values file has set.
+  configs: Object.entries<string | number | boolean | null>(config ?? {}).flatMap(([key, value]) =>
     value === null ? [] : [[key, String(value)] as const],
   ),
 })
 
 /** Throws a `FileMistake` for the mistakes that the schema cannot find. */
 export function toDesiredState(file: ClusterFile): DesiredState {
-  const acls: Acl[] = []
+  const [acls, warnings]: [Acl[], FileMistake[]] = [[], []]
   const users = new Map<string, DesiredUser>()
   const quotas = new Map<string, Quotas>()
   const addQuotas = (entry: QuotaEntry): void => {
@@ -207,13 +216,25 @@ export function toDesiredState(file: ClusterFile): DesiredState {
     const user = at(['users', key], () => toUser(key, entry ?? {}))
     if (users.has(user.name)) throw new FileMistake(user.path, 'This user is listed twice.')
     users.set(user.name, user)
-    for (const [index, rule] of (rules ?? []).entries())
-      at([...user.path, 'acls', index], () => {
-        const owner = principal ?? toUserPrincipal(key)
-        for (const acl of expandRule(rule, owner, principal !== undefined, aclsMax - acls.length))
-          acls.push(acl)
+    const owner = principal ?? toUserPrincipal(key)
+    for (const [index, rule] of (rules ?? []).entries()) {
+      const path = [...user.path, 'acls', index]
+      at(path, () => {
+        const expanded = expandRule(rule, owner, aclsMax - acls.length)
+        const warning =
+          rule.exact === undefined ? checkAcls(expanded, principal !== undefined) : null
+        if (warning !== null) warnings.push(new FileMistake(path, warning))
+        for (const acl of expanded) acls.push(acl)
       })
-    if (Object.keys(limits ?? {}).length > 0) addQuotas({ user: key, ...limits })
+    }
+    if (Object.keys(limits ?? {}).length > 0)
+      at([...user.path, 'quotas'], () => {
+        if (!/^User:./s.test(owner))
+          throw new UsageError(
+            'Only a principal of the type User can have quotas here. List them under the top-level key "quotas".',
+          )
+        addQuotas({ user: owner, ...limits })
+      })
   }
   for (const [index, entry] of (file.quotas ?? []).entries())
     at(['quotas', index], () => addQuotas(entry))
@@ -230,5 +251,6 @@ export function toDesiredState(file: ClusterFile): DesiredState {
     acls,
     quotas: [...quotas.values()],
     users: [...users.values()],
+    warnings,
   }
 }

@@ -9,6 +9,7 @@ import type { Quotas } from '../security/quotas.ts'
 import { scramIterations, type ScramUser } from '../security/users.ts'
 import { entityText, isDeny } from './access.ts'
 import {
+  checkAcls,
   defaultMechanism,
   expandRule,
   FileMistake,
@@ -69,12 +70,9 @@ function toRule(acls: readonly Acl[], names: readonly string[], isExact: boolean
 /** True if the usual syntax passes the checks, and yields exactly this ACL. */
 function isOrdinary(acl: Acl, isPrincipalExact: boolean): boolean {
   try {
-    const [expanded] = expandRule(
-      toRule([acl], [acl.resourceName], false),
-      acl.principal,
-      isPrincipalExact,
-    )
-    return expanded !== undefined && aclKey(expanded) === aclKey(acl)
+    const [expanded] = expandRule(toRule([acl], [acl.resourceName], false), acl.principal)
+    if (expanded === undefined || aclKey(expanded) !== aclKey(acl)) return false
+    return checkAcls([acl], isPrincipalExact) === null
   } catch (error) {
     if (error instanceof UsageError) return false
     throw error
@@ -133,7 +131,7 @@ function toQuotaEntry({ entity, values }: Quotas): QuotaEntry {
   return { ...Object.fromEntries(names), ...sortedObject(Object.entries(values)) } as QuotaEntry
 }
 
-/** Also returns the ACLs that the checks would reject, which the file marks as exact. */
+/** Also returns the ACLs that fail the checks, which the file marks as exact. */
 export function toClusterFile(state: ExportedState, kinds: readonly ScopeKind[]) {
   const users = new Map<string, UserEntry>()
   const extend = (key: string, entry: UserEntry) => users.set(key, { ...users.get(key), ...entry })

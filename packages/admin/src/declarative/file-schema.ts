@@ -155,7 +155,10 @@ const user = fields({
     ),
     'The SCRAM credentials to derive from the password. The default is SCRAM-SHA-512.',
   ),
-  principal: described(text, 'The exact principal of the ACLs. The default is User:NAME.'),
+  principal: described(
+    text,
+    'The exact principal of the ACLs and quotas. The default is User:NAME.',
+  ),
   acls: section(list(aclRule), 'The ACLs of this user.'),
   quotas: section(fields(clientLimits), 'The quotas of this user.'),
 })
@@ -166,11 +169,10 @@ const topic = fields({
   config: section(
     byName(
       v.pipe(v.string(), v.regex(/^[\w.-]+$/, 'is not a valid config key')),
-      v.nullable(
-        v.union(
-          [v.string(), v.number(), v.boolean()],
-          'must be one value. Write a list as text with commas, such as "compact,delete"',
-        ),
+      v.union([v.string(), v.number(), v.boolean()], ({ input }) =>
+        input === null
+          ? 'has no value. Add one, or remove the key to use the default'
+          : 'must be one value. Write a list as text with commas, such as "compact,delete"',
       ),
     ),
     'The topic configs.',
@@ -191,10 +193,12 @@ const patterns = (description: string) =>
     `${description} A trailing * marks a prefix.`,
   )
 
+export const topicNamePattern = /^(?!\.\.?$)[\w.-]{1,249}$/
+
 const topicName = v.pipe(
   v.string(),
   v.regex(
-    /^(?!\.\.?$)[\w.-]{1,249}$/,
+    topicNamePattern,
     'is not a valid topic name. Use up to 249 letters, digits, ".", "_" and "-"',
   ),
 )

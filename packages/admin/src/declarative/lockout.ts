@@ -26,6 +26,8 @@ import { isDeny, isOnCluster, type AccessChange } from './access.ts'
 export interface Caller {
   /** Null if the broker derives it from a certificate or a token. */
   readonly principal: string | null
+  /** True if a person has stated the principal, which may therefore be mistyped. */
+  readonly isPrincipalStated?: boolean
   /** The password credential with which the client authenticates. */
   readonly login: { readonly user: string; readonly mechanism: string } | null
   /** The operations on the cluster that the broker allows the caller now. */
@@ -41,10 +43,18 @@ const cluster = { resourceType: resourceTypes.cluster, resourceName: clusterReso
 const clusterOperations = operationsByResourceType[resourceTypes.cluster] ?? []
 const { alter, describe, describeConfigs, alterConfigs } = aclOperations
 
-/** Only a super user can describe a topic that has ACLs, none of which allows it. */
-async function provesSuperUser(client: ClusterClient, acls: readonly Acl[], principal: string) {
+/**
+ * Only a super user can describe a topic that has ACLs, none of which allows it. If the principal
+ * is not certain, it is null, and the topic must be one that the ACLs allow nobody to describe.
+ */
+async function provesSuperUser(
+  client: ClusterClient,
+  acls: readonly Acl[],
+  principal: string | null,
+) {
   const allowsCaller = (acl: Acl): boolean =>
-    !isDeny(acl) && (acl.principal === principal || acl.principal === 'User:*')
+    !isDeny(acl) &&
+    (principal === null || acl.principal === principal || acl.principal === 'User:*')
   const onTopics = acls.filter(acl => acl.resourceType === resourceTypes.topic)
   const fromAnyHost = onTopics.map(acl => ({ ...acl, host: '*' }))
   const settings = { superUsers: new Set<string>(), allowsIfNoAclFound: false }
@@ -56,7 +66,7 @@ async function provesSuperUser(client: ClusterClient, acls: readonly Acl[], prin
         : acl.resourceName,
     )
     .find(resourceName => {
-      const request = { resourceType: resourceTypes.topic, resourceName, principal, host: '' }
+      const request = { resourceType: resourceTypes.topic, resourceName, principal: '', host: '' }
       return granted.decide({ ...request, operation: describe }).rule === 'noAclFound'
     })
   if (name === undefined) return false
@@ -88,10 +98,14 @@ export async function readCaller(
   requireSuccess(response)
   const { isHidden, superUsers, allowsIfNoAclFound, enforcesSubnets } =
     await describeAuthorizer(client)
+  const isPrincipalStated = statedPrincipal !== undefined
   const isProven =
-    isHidden && principal !== null && (await provesSuperUser(client, acls, principal))
+    isHidden &&
+    principal !== null &&
+    (await provesSuperUser(client, acls, isPrincipalStated ? null : principal))
   return {
     principal,
+    isPrincipalStated,
     login: login && { user: login.user, mechanism: login.mechanism },
     clusterOperations: clusterOperations.filter(
       operation => (response.clusterAuthorizedOperations & (1 << operation)) !== 0,
@@ -143,8 +157,9 @@ function findCandidates(caller: Caller, acls: readonly Acl[], known: readonly Ac
         ),
       )
   })
-  if (candidates.length > 0 || caller.principal === null || mayBeSuperUser(caller))
-    return candidates
+  if (candidates.length > 0 || caller.principal === null) return candidates
+  // A caller with more permissions than its ACLs grant is a super user, if its name is certain.
+  if (mayBeSuperUser(caller) && caller.isPrincipalStated !== true) return []
   // The broker must know the caller by another name.
   return findCandidates({ ...caller, principal: null }, acls, known)
 }

@@ -1,8 +1,8 @@
 /** Compares a cluster with a cluster file, and applies the differences. */
 import type { ClusterClient, TopicMetadata } from '@trimaran/client'
 import { CliError } from '@trimaran/common/tool'
-import type { Acl } from '@trimaran/protocol'
-import { ResponseError } from '../client.ts'
+import { type Acl, apis, trimaranSoftwareName } from '@trimaran/protocol'
+import { requireSuccess, ResponseError } from '../client.ts'
 import { aclKey, findInactiveSubnets } from '../security/acls.ts'
 import {
   describeAccessChange,
@@ -20,7 +20,7 @@ import { listTopics, matcherOf, topicMatcherOf } from './scope.ts'
 import {
   applyTopics,
   describeTopicChange,
-  findRedundantOverrides,
+  findInheritedValues,
   findTopics,
   isThrottle,
   planTopics,
@@ -35,7 +35,7 @@ export interface Plan {
   /** In the order in which they are applied, including those that delete something. */
   readonly changes: readonly Change[]
   readonly conflicts: readonly TopicConflict[]
-  /** The ACLs of the file that are stored, but have no effect. */
+  /** The ACLs of the file that have no effect on this cluster. */
   readonly inactiveAcls: readonly Acl[]
   /** All ACLs of the cluster, or null if it has no authorizer or the file needs none. */
   readonly acls: readonly Acl[] | null
@@ -100,7 +100,8 @@ async function compareTopics(
   const named = await explainFailure('topics', 'DESCRIBE on each', findTopics(client, others))
   const actual = await read.topics(client, [...inScope, ...named])
   const isExtra = (topic: string, key: string): boolean => isInScope(topic) && !isThrottle(key)
-  const plan = planTopics(desired, actual, { topic: isInScope, config: isExtra })
+  const removable = { topic: isInScope, config: isExtra }
+  const plan = planTopics(desired, actual, removable)
   const withExtraConfigs = plan.changes
     .filter(
       change =>
@@ -108,12 +109,34 @@ async function compareTopics(
     )
     .map(({ topic }) => topic)
   if (withExtraConfigs.length === 0) return plan
-  // A mirror sets configs on its topics even if they have the default value. That is not drift.
-  const redundant = await findRedundantOverrides(client, withExtraConfigs)
-  return planTopics(desired, actual, {
-    topic: isInScope,
-    config: (topic, key) => isExtra(topic, key) && !redundant.get(topic)?.includes(key),
-  })
+  const inherited = await findInheritedValues(client, withExtraConfigs)
+  return planTopics(
+    desired,
+    actual.map(each => ({
+      ...each,
+      inherited: new Map([...(each.inherited ?? []), ...(inherited.get(each.name) ?? [])]),
+    })),
+    removable,
+  )
+}
+
+/**
+ * Trimaran begins to enforce subnets when it stores the first one, or rejects that request. Only
+ * Apache Kafka stores a new subnet that it does not enforce.
+ */
+async function findInactiveAcls(
+  client: ClusterClient,
+  desired: readonly Acl[],
+  actual: readonly Acl[],
+): Promise<Acl[]> {
+  const inactive = await findInactiveSubnets(client, desired)
+  if (inactive.length === 0) return []
+  const software = { clientSoftwareName: trimaranSoftwareName, clientSoftwareVersion: '1' }
+  const response = await client.request(apis.apiVersions, software)
+  requireSuccess(response)
+  if (response.privateApiKeys.length === 0) return inactive
+  const stored = new Set(actual.map(aclKey))
+  return inactive.filter(acl => stored.has(aclKey(acl)))
 }
 
 function removableAccess(client: ClusterClient, { scope, users }: DesiredState): Removable {
@@ -152,7 +175,6 @@ export async function planCluster(client: ClusterClient, desired: DesiredState):
   }
   const access = planAccess(desired, actual, removableAccess(client, desired))
   const { changes, conflicts } = await compareTopics(client, desired, acls)
-  const inactive = new Set((await findInactiveSubnets(client, actual.acls)).map(aclKey))
   return {
     // The new DENY rules cover a topic before it exists, and the old ones until it is deleted.
     changes: [
@@ -161,7 +183,7 @@ export async function planCluster(client: ClusterClient, desired: DesiredState):
       ...access.filter(isAccessRemoval),
     ],
     conflicts,
-    inactiveAcls: inactive.size === 0 ? [] : desired.acls.filter(acl => inactive.has(aclKey(acl))),
+    inactiveAcls: await findInactiveAcls(client, desired.acls, actual.acls),
     acls,
   }
 }
@@ -170,14 +192,19 @@ export async function planCluster(client: ClusterClient, desired: DesiredState):
 export async function applyPlan(
   client: ClusterClient,
   changes: readonly Change[],
-  options: Omit<ApplyOptions<Change>, 'earlierFailures'>,
+  options: Omit<ApplyOptions<Change>, 'earlierFailures' | 'undeletedTopics'>,
 ): Promise<Failure<Change>[]> {
   const access = changes.filter(change => !isTopicChange(change))
   const additions = access.filter(change => !isAccessRemoval(change))
   const earlierFailures = await applyAccess(client, additions, options)
-  return [
-    ...earlierFailures,
-    ...(await applyTopics(client, changes.filter(isTopicChange), options)),
-    ...(await applyAccess(client, access.filter(isAccessRemoval), { ...options, earlierFailures })),
-  ]
+  const topicFailures = await applyTopics(client, changes.filter(isTopicChange), options)
+  const undeletedTopics = topicFailures
+    .filter(({ change }) => change.kind === 'deleteTopic')
+    .map(({ change }) => change.topic)
+  const removalFailures = await applyAccess(client, access.filter(isAccessRemoval), {
+    ...options,
+    earlierFailures,
+    undeletedTopics,
+  })
+  return [...earlierFailures, ...topicFailures, ...removalFailures]
 }

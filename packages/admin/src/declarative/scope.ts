@@ -3,6 +3,7 @@ import type { ClusterClient, TopicMetadata } from '@trimaran/client'
 import { CliError } from '@trimaran/common/tool'
 import { type Acl, errorCodes, patternTypes, resourceTypes } from '@trimaran/protocol'
 import { requireSuccess, ResponseError } from '../client.ts'
+import { topicNamePattern } from './file-schema.ts'
 import { findTopics } from './topics.ts'
 
 const prefixesOf = (patterns: readonly string[]): string[] =>
@@ -27,7 +28,6 @@ export function topicMatcherOf(patterns: readonly string[]): (name: string) => b
     !name.startsWith('__') && (name.startsWith('_') ? matchesExplicitly : matches)(name)
 }
 
-const isTopicName = (name: string): boolean => /^(?!\.\.?$)[\w.-]{1,249}$/.test(name)
 const sampleOf = (prefix: string): string => `${prefix}any-other-name`.slice(0, 249)
 
 /**
@@ -39,7 +39,7 @@ function sampleNames(patterns: readonly string[], acls: readonly Acl[]): string[
   for (const { resourceType, resourceName, patternType } of acls)
     if (resourceType === resourceTypes.topic)
       names.add(patternType === patternTypes.prefixed ? sampleOf(resourceName) : resourceName)
-  return [...names].filter(isTopicName).filter(topicMatcherOf(patterns))
+  return [...names].filter(name => topicNamePattern.test(name)).filter(topicMatcherOf(patterns))
 }
 
 /**

@@ -14,6 +14,7 @@ import {
 import { splitIntoChunks } from '../request-round.ts'
 import { createPartitions, createTopics } from '../topics.ts'
 import { failureOf, type Failure } from './apply-access.ts'
+import { affectsRetention, mayDeleteRecords } from './record-loss.ts'
 
 export interface DesiredTopic {
   readonly name: string
@@ -34,6 +35,8 @@ export interface ActualTopic {
   readonly replicationFactor: number
   /** The configs that are set on the topic itself. */
   readonly overrides: ReadonlyMap<string, Override>
+  /** The values that apply without an override, as far as they were read. */
+  readonly inherited?: ReadonlyMap<string, string>
 }
 
 interface ConfigDifference {
@@ -41,6 +44,8 @@ interface ConfigDifference {
   /** Null restores the default. */
   readonly value: string | null
   readonly previous: string | null
+  /** The value that applies if `value` or `previous` is null. Absent if it is not known. */
+  readonly inherited?: string | undefined
 }
 
 export type TopicChange = { readonly topic: string } & (
@@ -98,7 +103,7 @@ async function* describeOverrides(
       if (isMissing(result)) continue
       requireSuccess(result)
       const overrides = result.configs.filter(each => each.configSource === configSources.topic)
-      yield [result.resourceName, overrides] as const
+      yield [result.resourceName, overrides, result.configs] as const
     }
 }
 
@@ -108,7 +113,7 @@ export async function readTopics(
 ): Promise<ActualTopic[]> {
   const partitionsOf = new Map(topics.map(({ name, partitions }) => [name ?? '', partitions]))
   const found: ActualTopic[] = []
-  for await (const [name, overrides] of describeOverrides(client, [...partitionsOf.keys()])) {
+  for await (const [name, overrides, all] of describeOverrides(client, [...partitionsOf.keys()])) {
     const partitions = partitionsOf.get(name) ?? []
     found.push({
       name,
@@ -123,6 +128,13 @@ export async function readTopics(
           key,
           { value: isSensitive ? null : value, configType },
         ]),
+      ),
+      inherited: new Map(
+        all.flatMap(({ name: key, value, configSource }) =>
+          value !== null && configSource !== configSources.topic && affectsRetention(key)
+            ? [[key, value] as const]
+            : [],
+        ),
       ),
     })
   }
@@ -184,26 +196,25 @@ async function readDefaultsInOtherUnits(client: ClusterClient): Promise<Map<stri
 const isNeverRedundant = (key: string): boolean =>
   key === 'min.insync.replicas' || key.startsWith('flush.')
 
-/** Returns, by topic, the keys whose override equals the value that the topic would inherit. */
-export async function findRedundantOverrides(
+/** A mirror sets configs on its topics even if they have the default value. That is not drift. */
+const isRedundant = (key: string, override: Override, inherited: string | undefined): boolean =>
+  inherited !== undefined && !isNeverRedundant(key) && hasValue(override, inherited)
+
+/** Returns, by topic and key, the values that would apply without the topic's overrides. */
+export async function findInheritedValues(
   client: ClusterClient,
   names: readonly string[],
-): Promise<Map<string, string[]>> {
+): Promise<Map<string, Map<string, string>>> {
   const defaults = await readDefaultsInOtherUnits(client)
-  const found = new Map<string, string[]>()
+  const found = new Map<string, Map<string, string>>()
   for await (const [topic, overrides] of describeOverrides(client, names, true)) {
-    const redundant = overrides.filter(override => {
+    const values = overrides.flatMap(({ name, synonyms }) => {
       // Synonyms are listed in the order of their precedence.
-      const synonym = override.synonyms.find(({ source }) => source !== configSources.topic)
-      const inherited = synonym?.value ?? defaults.get(override.name)
-      return (
-        inherited !== undefined && !isNeverRedundant(override.name) && hasValue(override, inherited)
-      )
+      const synonym = synonyms.find(({ source }) => source !== configSources.topic)
+      const value = synonym?.value ?? defaults.get(name)
+      return value === undefined ? [] : [[name, value] as const]
     })
-    found.set(
-      topic,
-      redundant.map(each => each.name),
-    )
+    found.set(topic, new Map(values))
   }
   return found
 }
@@ -227,23 +238,34 @@ function* findConflicts(desired: DesiredTopic, actual: ActualTopic): Generator<T
 
 function compareConfigs(
   { name, configs }: DesiredTopic,
-  { overrides }: ActualTopic,
+  { overrides, inherited }: ActualTopic,
   removable: RemovableTopics,
 ): ConfigDifference[] {
   const differences: ConfigDifference[] = []
   for (const [key, value] of configs) {
     const override = overrides.get(key)
     if (override === undefined || (override.value !== null && !hasValue(override, value)))
-      differences.push({ key, value, previous: override?.value ?? null })
+      differences.push({
+        key,
+        value,
+        previous: override?.value ?? null,
+        inherited: inherited?.get(key),
+      })
   }
   // An export omits hidden values, so their absence from a file means nothing.
-  for (const [key, { value: previous }] of overrides)
+  for (const [key, override] of overrides)
     if (
-      previous !== null &&
+      override.value !== null &&
       !configs.some(([each]) => each === key) &&
+      !isRedundant(key, override, inherited?.get(key)) &&
       removable.config?.(name, key)
     )
-      differences.push({ key, value: null, previous })
+      differences.push({
+        key,
+        value: null,
+        previous: override.value,
+        inherited: inherited?.get(key),
+      })
   return differences
 }
 
@@ -274,17 +296,20 @@ export function planTopics(
   return { changes, conflicts }
 }
 
+function configText({ key, value, previous, inherited }: ConfigDifference): string {
+  const was = `was ${previous ?? 'not set'}`
+  return value === null && inherited !== undefined
+    ? `${key}=${inherited} (inherited, ${was})`
+    : `${key}=${value ?? '(default)'} (${was})`
+}
+
 function changeText(change: TopicChange): string {
   const topic = `topic ${change.topic}`
   if (change.kind === 'deleteTopic') return `delete ${topic} and all of its records`
   if (change.kind === 'addPartitions')
     return `set the partitions of ${topic} to ${change.partitions} (was ${change.previous})`
-  if (change.kind === 'alterConfigs') {
-    const texts = change.configs.map(
-      ({ key, value, previous }) => `${key}=${value ?? '(default)'} (was ${previous ?? 'not set'})`,
-    )
-    return `configure ${topic}: ${texts.join(', ')}`
-  }
+  if (change.kind === 'alterConfigs')
+    return `configure ${topic}: ${change.configs.map(configText).join(', ')}`
   const { partitions, replicationFactor, configs } = change
   const settings = [...Object.entries({ partitions, replicationFactor }), ...configs]
     .filter(([, value]) => value !== undefined)
@@ -293,6 +318,13 @@ function changeText(change: TopicChange): string {
 }
 
 export const describeTopicChange = (change: TopicChange): string => printable(changeText(change))
+
+/** True if the new configs may delete records that the old ones keep. */
+export const reducesRetention = (change: TopicChange): boolean =>
+  change.kind === 'alterConfigs' &&
+  change.configs.some(({ key, value, previous, inherited }) =>
+    mayDeleteRecords(key, previous ?? inherited, value ?? inherited),
+  )
 
 /** Groups changes of one kind into requests that the controller accepts. */
 function* splitIntoRequests(changes: readonly TopicChange[]): Generator<TopicChange[]> {

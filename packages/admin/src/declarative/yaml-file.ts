@@ -26,6 +26,16 @@ const syntaxHints = [
   [/(?:^|[\s[,])\*(?!\w)/, 'Put text that starts with * in quotes.'],
 ] as const
 
+/** The parser's messages for these errors repeat the source text, which may be a password. */
+const messagesWithoutSource: Partial<Record<yaml.ErrorCode, string>> = {
+  BAD_DIRECTIVE: 'A directive is not supported',
+  BAD_DQ_ESCAPE: 'An escape sequence is invalid. Put text that has a backslash in single quotes',
+  BAD_SCALAR_START: 'A value starts with a reserved character. Put it in quotes',
+  TAG_RESOLVE_FAILED: 'Tags are not supported. Put text that starts with ! in quotes',
+  UNEXPECTED_TOKEN:
+    'This line has unexpected text. Check its indentation, and quote text that starts with a symbol',
+}
+
 /** Keeps numbers such as 007 and 9223372036854775807 as they were written. */
 function toScalar({ value, type, tag }: yaml.Scalar): unknown {
   if (type !== 'PLAIN' || tag !== undefined || typeof value !== 'string') return value
@@ -81,13 +91,22 @@ function toPlainValue(root: unknown, fail: (node: unknown, problem: string) => n
 
 const offsetOf = (node: unknown): number => (yaml.isNode(node) ? (node.range?.[0] ?? 0) : 0)
 
+/** A plan can have a conflict for every topic, so a lookup must not search the whole mapping. */
+const pairsByKey = new WeakMap<yaml.YAMLMap, Map<unknown, yaml.Pair>>()
+
+const findPair = (node: yaml.YAMLMap, key: unknown): yaml.Pair | undefined =>
+  pairsByKey
+    .getOrInsertComputed(
+      node,
+      () => new Map(node.items.map(pair => [(pair.key as yaml.Scalar).value, pair])),
+    )
+    .get(key)
+
 function findOffset(root: unknown, path: Path): number {
   let [node, offset] = [root, offsetOf(root)]
   for (const step of path) {
     if (!yaml.isCollection(node)) break
-    const item = yaml.isMap(node)
-      ? node.items.find(({ key }) => yaml.isScalar(key) && key.value === step)
-      : node.items[Number(step)]
+    const item = yaml.isMap(node) ? findPair(node, step) : node.items[Number(step)]
     if (item === undefined) break
     offset = offsetOf(yaml.isPair(item) ? item.key : item)
     node = yaml.isPair(item) ? item.value : item
@@ -133,7 +152,7 @@ export function parseClusterFile(fileName: string, text: string): ParsedFile {
   }
   for (const { code, pos, message } of [...errors, ...warnings]) {
     if (code === 'MULTIPLE_DOCS') fail(pos[0], 'The file must be a single YAML document.')
-    fail(pos[0], `Invalid YAML: ${message}.`)
+    fail(pos[0], `Invalid YAML: ${messagesWithoutSource[code] ?? message}.`)
   }
   const value = toPlainValue(contents, (node, problem) => fail(offsetOf(node), problem))
   // A file that lost its content must not look like a cluster without drift.

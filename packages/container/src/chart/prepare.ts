@@ -1,8 +1,11 @@
 /** The pre-install, pre-upgrade and pre-rollback hook. If it fails, Helm changes nothing. */
 import { setTimeout as sleep } from 'node:timers/promises'
+import { toDesiredState } from '@trimaran/admin/declarative/desired-state'
 import { adminUserName } from '@trimaran/local-cluster/secure/users'
 import { usesSasl } from '@trimaran/common'
+import { printable } from '@trimaran/common/printable'
 import { CliError } from '@trimaran/common/tool'
+import { printWarning } from '@trimaran/terminal/output'
 import type { RunCommand } from '../image/command-line.ts'
 import { clusterRemove, findValidCredentials } from './admin-client.ts'
 import type { ListedObject, NamespaceClient } from './kubernetes.ts'
@@ -14,7 +17,6 @@ import {
   type ReleaseValues,
   type HookState,
 } from './release-state.ts'
-import { managedResources } from './reconcile.ts'
 import { unreadyDuringRollout, findUpgradeError, trafficPolicyError } from './upgrade-checks.ts'
 import { ReleaseSecrets } from './release-secrets.ts'
 
@@ -28,7 +30,8 @@ export async function prepare(
   timeoutMs = readyTimeoutMs,
 ): Promise<void> {
   // Validate the ACLs before changing anything.
-  managedResources(release)
+  const { warnings } = toDesiredState({ users: release.users, topics: release.topics })
+  for (const { message } of warnings) printWarning(printable(message))
   if (release.needsTrafficPolicy === true) throw new CliError(trafficPolicyError)
   const releaseNamePattern = new RegExp(`^(data-)?${release.name}(-controller)?-\\d+$`)
   const listReleaseObjects = async (

@@ -2,7 +2,7 @@
  * The post-install, post-upgrade and post-rollback hook. Pods may still be starting or restarting.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { describeUsers, scramIterations, setCredential } from '@trimaran/admin/users'
+import { describeUsers } from '@trimaran/admin/users'
 import { RetriableError, type ClusterClient } from '@trimaran/client'
 import type { Login } from '@trimaran/local-cluster/secure/credentials'
 import { defaultAuthentication } from '@trimaran/local-cluster/secure/node-settings'
@@ -19,6 +19,7 @@ import {
 } from './admin-client.ts'
 import type { NamespaceClient } from './kubernetes.ts'
 import {
+  noManagedResources,
   readState,
   releaseParameters,
   writeState,
@@ -40,6 +41,8 @@ import { ReleaseSecrets } from './release-secrets.ts'
 const brokersTimeoutMs = 120_000
 /** How long to wait for the pods removed by a scale-down to terminate. */
 const stopTimeoutSeconds = 120
+
+const credentials = [{ mechanism: defaultAuthentication.mechanism }]
 
 export async function provision(
   namespace: NamespaceClient,
@@ -112,7 +115,6 @@ async function checkPasswords(
   logins: readonly Login[],
 ) {
   const existing = new Set((await describeUsers(client)).map(({ name }) => name))
-  const credentials = [{ mechanism: defaultAuthentication.mechanism }]
   const users = []
   for (const login of logins) {
     const { username: name = '', password = '' } = login
@@ -122,10 +124,9 @@ async function checkPasswords(
   return users
 }
 
-async function setPassword(client: ClusterClient, { username = '', password = '' }: Login) {
-  const { mechanism } = defaultAuthentication
-  await setCredential(client, username, { mechanism, password, iterations: scramIterations.min })
-  printLine(`Set the password of ${username}.`)
+function setPassword(client: ClusterClient, { username: name = '', password = '' }: Login) {
+  const user = { name, password, credentials, resetsPassword: true }
+  return reconcileAccess(client, { users: {}, topics: {} }, [user], noManagedResources)
 }
 
 async function waitForBrokers(

@@ -12,8 +12,9 @@ import {
   type Change,
   type Plan,
 } from '@trimaran/admin/declarative/plan'
-import { applyTopics } from '@trimaran/admin/declarative/topics'
-import { parseClusterFile, type ParsedFile } from '@trimaran/admin/declarative/yaml-file'
+import { applyTopics, reducesRetention } from '@trimaran/admin/declarative/topics'
+import type { ParsedFile } from '@trimaran/admin/declarative/yaml-file'
+import { describeOpenResources } from '@trimaran/admin/open-resources'
 import type { ClusterClient } from '@trimaran/client'
 import { printable } from '@trimaran/common/printable'
 import { CliError, exitCodes, formatCount, UsageError } from '@trimaran/common/tool'
@@ -22,6 +23,7 @@ import { printJson, printLine, printNotice, printWarning } from '@trimaran/termi
 import { readText } from '@trimaran/terminal/read-text'
 import { withClient } from '@trimaran/terminal/with-client'
 import type { ClientCommandOptions } from '../../program/options.ts'
+import { abbreviate, printWarnings, readClusterFile } from './cluster-file.ts'
 import { changeJson, describeConflicts } from './diff.ts'
 
 interface ApplyOptions extends ClientCommandOptions {
@@ -37,7 +39,7 @@ const visibilityTimeoutMs = 10_000
 const progressIntervalMs = 2000
 
 const rejection = (problems: readonly string[]): string =>
-  [...problems, 'Nothing was changed.'].join('\n')
+  [...abbreviate(problems), 'Nothing was changed.'].join('\n')
 
 function readPassword({ password }: DesiredUser, fileName: string): string {
   const { env, file } = password ?? {}
@@ -104,23 +106,46 @@ async function checkLockout(
   const advice =
     caller.principal === null
       ? 'Name your own user with --caller.'
-      : 'Change the file so that this user keeps its access, or apply it as another user.'
+      : `${stated === undefined ? 'Change' : 'Check --caller, change'} the file so that your user keeps its access, or apply it as another user.`
   throw new CliError(rejection([`This plan could lock you out: ${lockout}`, advice]))
 }
 
 /** Lets the cluster check the topics, so that a mistake in one changes none. */
 async function checkTopics(client: ClusterClient, plan: Plan, file: ParsedFile): Promise<void> {
   const changes = plan.changes.filter(isTopicChange)
+  const configsOf = new Map(file.desired.topics.map(({ name, configs }) => [name, configs]))
   const rejected = (await applyTopics(client, changes, { validateOnly: true })).map(
     ({ change, message }) => {
-      const keys = file.desired.topics.find(({ name }) => name === change.topic)?.configs ?? []
-      const key = keys.find(([name]) => message.includes(name))?.[0]
+      const key = configsOf.get(change.topic)?.find(([name]) => message.includes(name))?.[0]
       const path = ['topics', change.topic, ...(key === undefined ? [] : ['config', key])]
       return printable(`${file.locate(path)}: topic ${change.topic}: ${message}`)
     },
   )
   const problems = [...describeConflicts(plan, file), ...rejected]
   if (problems.length > 0) throw new CliError(rejection(problems))
+}
+
+async function warnAboutOpenResources(client: ClusterClient, { acls, changes }: Plan) {
+  const aclsOf = (kind: Change['kind']) =>
+    changes.flatMap(change => (change.kind === kind && 'acl' in change ? [change.acl] : []))
+  const all = [...(acls ?? []), ...aclsOf('addAcl')]
+  printWarnings(await describeOpenResources(client, all, aclsOf('removeAcl')))
+}
+
+function confirmationText(changes: readonly Change[]): string {
+  const sentence = (start: string, isAffected: typeof reducesRetention): string[] => {
+    const names = changes
+      .filter(isTopicChange)
+      .filter(isAffected)
+      .map(({ topic }) => topic)
+    const list = printable(abbreviate(names).join(', '))
+    return names.length === 0 ? [] : [`${start} of ${formatCount(names.length, 'topic')}: ${list}.`]
+  }
+  return [
+    `This makes ${formatCount(changes.length, 'change')}.`,
+    ...sentence('It deletes all records', ({ kind }) => kind === 'deleteTopic'),
+    ...sentence('The new configs may delete records', reducesRetention),
+  ].join('\n')
 }
 
 const selectChanges = ({ changes }: Plan, { prune }: ApplyOptions) =>
@@ -187,11 +212,9 @@ async function run(
   if (changes.length === 0) return { changes, failures: [] }
   const print = options.json === true ? printNotice : printLine
   print(`${changes.map(describeChange).join('\n')}\n`)
+  await warnAboutOpenResources(client, plan)
   if (options.dryRun === true) return { changes, failures: [] }
-  const deletedTopics = changes.filter(({ kind }) => kind === 'deleteTopic').length
-  const loss =
-    deletedTopics === 0 ? '' : `, and deletes the records of ${formatCount(deletedTopics, 'topic')}`
-  await requireConfirmation(`This makes ${formatCount(changes.length, 'change')}${loss}.`, options)
+  await requireConfirmation(confirmationText(changes), options)
   const failures = await applyPlan(client, changes, {
     passwordOf: user => passwords.get(user) ?? '',
     onApplied: progressReporter(changes.length),
@@ -201,7 +224,7 @@ async function run(
 }
 
 export async function apply(fileName: string, options: ApplyOptions): Promise<void> {
-  const file = parseClusterFile(fileName, readText(fileName))
+  const file = readClusterFile(fileName)
   if (options.prune === true && Object.values(file.desired.scope).every(each => each.length === 0))
     throw new UsageError(
       `--prune deletes only within the file's scope, and ${fileName} has none. Add one, such as "scope: { topics: 'orders-*' }".`,

@@ -7,13 +7,13 @@ import {
   type Change,
   type Plan,
 } from '@trimaran/admin/declarative/plan'
-import { parseClusterFile, type ParsedFile } from '@trimaran/admin/declarative/yaml-file'
+import type { ParsedFile } from '@trimaran/admin/declarative/yaml-file'
 import { printable } from '@trimaran/common/printable'
 import { exitCodes, formatCount } from '@trimaran/common/tool'
 import { printJson, printLine } from '@trimaran/terminal/output'
-import { readText } from '@trimaran/terminal/read-text'
 import { withClient } from '@trimaran/terminal/with-client'
 import type { ClientCommandOptions } from '../../program/options.ts'
+import { readClusterFile } from './cluster-file.ts'
 
 export const changeJson = (change: Change): object => ({
   ...change,
@@ -33,7 +33,7 @@ export const describeConflicts = ({ conflicts, inactiveAcls }: Plan, file: Parse
   ].map(line => printable(line))
 
 export async function diff(fileName: string, options: ClientCommandOptions): Promise<void> {
-  const file = parseClusterFile(fileName, readText(fileName))
+  const file = readClusterFile(fileName)
   const plan = await withClient(options, client => planCluster(client, file.desired))
   const conflicts = describeConflicts(plan, file)
   const count = plan.changes.length + conflicts.length
