@@ -1,11 +1,10 @@
 import { SimClock } from '@trimaran/common/testing/sim-clock'
-import { expect, test } from 'vitest'
-import { RetryOrder } from '../src/schema-validation/retry-order.ts'
-import {
-  keyOf,
-  queriesPerRoundMax,
-  SchemaValidator,
-} from '../src/schema-validation/schema-validator.ts'
+import { errorCodes } from '@trimaran/protocol'
+import { expect, test, vi } from 'vitest'
+import { applySchemaChecks, lookUpSchemas } from '../src/schema-validation/produce-phases.ts'
+import { queriesPerRoundMax } from '../src/schema-validation/query-rounds.ts'
+import { identityOf, RetryOrder } from '../src/schema-validation/retry-order.ts'
+import { keyOf, SchemaValidator } from '../src/schema-validation/schema-validator.ts'
 
 const queryOf = (id: number) => ({ id, subject: 'orders-value', addsRecordName: false })
 const key = (id: number) => keyOf(queryOf(id))
@@ -16,13 +15,20 @@ function setUp(...ids: number[]) {
   const warnings = []
   const registry = {
     ids: new Set(ids),
+    /** The registered IDs that the registry has already read from its topic. */
+    inMemory: new Set(),
+    isTopicAvailable: true,
     delayMs: 5,
     invalidationCount: 0,
     roundSizes: [],
-    checkSchemas(queries) {
-      this.roundSizes.push(queries.length)
-      const verdicts = queries.map(({ id }) => this.ids.has(id))
-      return new Promise(resolve => clock.after(this.delayMs, () => resolve(verdicts)))
+    checkSchemas(queries, source) {
+      if (source === 'topic') this.roundSizes.push(queries.length)
+      const isCurrent = source === 'topic' && this.isTopicAvailable
+      const verdicts = queries.map(
+        ({ id }) => this.inMemory.has(id) || (isCurrent ? this.ids.has(id) : null),
+      )
+      const delayMs = source === 'topic' && !isCurrent ? 800 : this.delayMs
+      return new Promise(resolve => clock.after(delayMs, () => resolve(verdicts)))
     },
   }
   const logEvent = (_level, phrase) => warnings.push(phrase)
@@ -35,7 +41,8 @@ function setUp(...ids: number[]) {
 test('a lookup never shares a round that started before it', async () => {
   const { clock, registry, lookUp } = setUp()
   const early = lookUp(1)
-  await clock.run(1)
+  await clock.run(6)
+  expect(registry.roundSizes).toEqual([1])
   registry.ids.add(1)
   const late = lookUp(1)
   await clock.run(100)
@@ -69,7 +76,8 @@ test('a deletion discards cached verdicts, and those that are on their way', asy
   void lookUp(1)
   await clock.run(100)
   void lookUp(2)
-  await clock.run(1)
+  await clock.run(6)
+  expect(registry.roundSizes).toEqual([1, 1])
   registry.invalidationCount++
   await clock.run(100)
   expect([1, 2].map(id => validator.isKnownValid(key(id)))).toEqual([false, false])
@@ -78,6 +86,7 @@ test('a deletion discards cached verdicts, and those that are on their way', asy
 test('only the first lookup waits for an unresponsive registry', async () => {
   const { clock, registry, validator, lookUp, warnings } = setUp(1, 2)
   registry.delayMs = 3000
+  registry.inMemory.add(2)
   const first = lookUp(1)
   await clock.run(1001)
   expect(await first).toEqual(new Map())
@@ -87,6 +96,81 @@ test('only the first lookup waits for an unresponsive registry', async () => {
   expect(validator.isKnownValid(key(2))).toBe(true)
   expect(lookUp(3)).toBeInstanceOf(Promise)
   expect(warnings).toEqual(['schema IDs cannot be validated'])
+})
+
+test("one producer's unknown ID does not delay or fail another's valid ID in an outage", async () => {
+  const { clock, registry, lookUp, warnings } = setUp()
+  registry.inMemory = new Set([1, 2])
+  registry.isTopicAvailable = false
+  const within = async (ms: number, id: number) => {
+    const verdicts = lookUp(id)
+    await clock.run(ms)
+    return Promise.race([verdicts, 'still waiting'])
+  }
+  const unknown = lookUp(9)
+  expect(await within(50, 1)).toEqual(new Map([[key(1), true]]))
+  await clock.run(1000)
+  expect(await unknown).toEqual(new Map())
+  expect(await within(50, 9)).toEqual(new Map())
+  expect(await within(50, 2)).toEqual(new Map([[key(2), true]]))
+  expect(warnings).toEqual(['schema IDs cannot be validated'])
+})
+
+test('a request full of unknown IDs stops looking them up, and still accepts known ones', async () => {
+  const { clock, validator, lookUp } = setUp(1)
+  void lookUp(1)
+  await clock.run(100)
+  const isKnownValid = vi.spyOn(validator, 'isKnownValid')
+  const subjectStrategies = { key: null, value: 'TopicNameStrategy' }
+  const topic = { image: { name: 'orders' }, rules: { subjectStrategies } }
+  const rejections = []
+  const batchOf = (partition: number, ids: number[]) => ({
+    partition: {
+      topic,
+      valid: { topicId: 'orders', partition, header: { producerId: -1, recordCount: ids.length } },
+      reject: rejection => (rejections[partition] = rejection),
+    },
+    scan: {
+      references: ids.map((id, at) => ({ part: 'value', id, batchIndexes: [at] })),
+      exceededLimit: null,
+    },
+    unconfirmed: [],
+  })
+  const unknownIds = (partition: number) =>
+    Array.from({ length: 1000 }, (_, at) => 2 + partition * 1000 + at)
+  const batches = Array.from({ length: 49 }, (_, at) => batchOf(at, unknownIds(at)))
+  const replicas = { partition: () => ({ role: 'leader' }) }
+  const job = {
+    acks: -1,
+    client: { id: 1 },
+    context: { schemaValidator: () => validator, replicas },
+    schemaChecks: { batches: [...batches, batchOf(49, [1])], verdicts: null },
+    pace: { endsStep: () => false },
+    runPhase: phase => void phase(Object.assign(job, { position: 0 })),
+  }
+  const lookingUp = lookUpSchemas(job)
+  await clock.run(100)
+  await lookingUp
+  await applySchemaChecks(job)
+  expect(isKnownValid.mock.calls.length).toBeLessThan(1100)
+  expect([rejections[0], rejections[48], rejections[49]]).toMatchObject([
+    { errorCode: errorCodes.INVALID_RECORD },
+    { errorCode: errorCodes.NOT_ENOUGH_REPLICAS, errorMessage: expect.stringContaining('1000') },
+    undefined,
+  ])
+})
+
+test('a batch is recognized by its sequence number, or else by its first record and time', () => {
+  const plain = { producerId: -1, producerEpoch: -1, baseSequence: -1, baseTimestampMs: 1 }
+  const idempotent = { ...plain, producerId: 7, producerEpoch: 0, baseSequence: 0 }
+  const isRetry = (header, changes, firstRecordCrc = 1) =>
+    identityOf(header, 1).start === identityOf({ ...header, ...changes }, firstRecordCrc).start
+  expect(isRetry(plain, { recordCount: 2 })).toBe(true)
+  expect(isRetry(plain, {}, 2)).toBe(false)
+  expect(isRetry(plain, { baseTimestampMs: 2 })).toBe(false)
+  expect(isRetry(idempotent, { baseTimestampMs: 2 })).toBe(true)
+  expect(isRetry(idempotent, { baseSequence: 1 })).toBe(false)
+  expect(isRetry(idempotent, { producerId: 8 })).toBe(false)
 })
 
 test('a node without a registry confirms no ID, and names the missing setting', () => {
@@ -108,7 +192,7 @@ test.each([
   const admitted = []
   for (const step of steps.split(', ')) {
     const [[name, count], verdict = 'valid'] = step.split(' ')
-    const batch = { firstRecordCrc: name.charCodeAt(0), recordCount: Number(count) }
+    const batch = { start: name, recordCount: Number(count) }
     if (step === 'wait') clock.advance(2000)
     else if (order.admit('partition', batch, verdict)) admitted.push(name)
   }

@@ -17,7 +17,11 @@ import {
   unexpectedErrorFields,
   waitAtMost,
 } from '@trimaran/common'
-import type { SchemaQuery, SchemaVerdicts } from '@trimaran/protocol/schema-references'
+import type {
+  SchemaQuery,
+  SchemaVerdicts,
+  VerdictSource,
+} from '@trimaran/protocol/schema-references'
 import { systemClock } from '@trimaran/runtime/clock'
 import { systemRandom } from '@trimaran/runtime/random'
 import { dispatch } from './api/dispatch.ts'
@@ -119,10 +123,14 @@ export class Registry {
 
   /**
    * Decides the queries of schema ID validation. Valid IDs come from memory, even during an outage.
-   * Any other may have just been registered through another node, so the topic is read first.
+   * Any other may have just been registered through another node, so only the topic can reject it.
    */
-  async checkSchemas(queries: readonly SchemaQuery[]): Promise<SchemaVerdicts> {
+  async checkSchemas(
+    queries: readonly SchemaQuery[],
+    source: VerdictSource,
+  ): Promise<SchemaVerdicts> {
     const check = (query: SchemaQuery) => isRegisteredUnderSubject(this.#store.catalog, query)
+    if (source === 'memory') return queries.map(query => check(query) || null)
     if (queries.every(check)) return queries.map(() => true)
     const reading = this.#store.catchUp().then(
       () => true,

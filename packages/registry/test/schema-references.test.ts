@@ -1,6 +1,10 @@
-/** The broker finds schema IDs with its own scanner, which must agree with the decoder. */
+/** The broker finds schema IDs with its own scanner, which these tests compare with the decoder. */
 import { encodeBatch } from '@trimaran/protocol'
-import { checkAndScanBatches, referencesPerRequestMax } from '@trimaran/protocol/schema-references'
+import {
+  checkAndScanBatches,
+  referencesPerBatchMax,
+  referencesPerRequestMax,
+} from '@trimaran/protocol/schema-references'
 import { parseFrame, writeFrame } from '@trimaran/schema/wire-format'
 import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
@@ -15,10 +19,10 @@ const rules = {
   subjectStrategies: { key: 'TopicNameStrategy', value: 'TopicNameStrategy' },
 }
 
-function scan(records, compression = 'none') {
+function scan(records, compression = 'none', referencesLeft = referencesPerRequestMax) {
   const timed = records.map(each => ({ key: null, ...each, timestampMs: 1 }))
   const bytes = [encodeBatch({ records: timed, compression })]
-  return checkAndScanBatches.run({ data: [rules], bytes }).data
+  return checkAndScanBatches.run({ data: { rules: [rules], referencesLeft }, bytes }).data
 }
 
 // Few distinct bytes make valid, repeated and truncated IDs likely.
@@ -38,7 +42,7 @@ function expectedId(record, part) {
   return frame === null || (header && frame.indexes === null) ? null : frame.name.name
 }
 
-test('the scanner finds the ID that the decoder would use, and skips tombstones', () => {
+test('the scanner finds the ID that the decoder would use, and skips tombstones', async () => {
   const property = fc.property(records, fc.constantFrom('none', 'gzip'), (batch, compression) => {
     const expected = batch.flatMap((record, index) =>
       ['key', 'value']
@@ -52,15 +56,27 @@ test('the scanner finds the ID that the decoder would use, and skips tombstones'
     expect(found.toSorted()).toEqual(expected.toSorted())
     expect(new Set(references.map(({ part, id }) => part + id)).size).toBe(references.length)
   })
-  fc.assert(property, { seed: 113, numRuns: 500 })
+  await fc.assert(property, { seed: 113, numRuns: 500 })
 })
 
-test('a scan is incomplete if the request has too many distinct IDs', () => {
-  const batch = Array.from({ length: referencesPerRequestMax + 1 }, (_, at) => ({
-    value: writeFrame(at + 1, Buffer.of()),
-  }))
-  const [{ isComplete, references }] = scan(batch).scans
-  expect([isComplete, references.length]).toEqual([false, referencesPerRequestMax])
+test.each([[[]], [[0, 0, 0]], [[0, 0, 0, 0, 0]], [[1, 2, 3]], [[2, 0, 0, 0, 7]]])(
+  'the malformed header %j hides a valid prefix from the scanner, but not from the decoder',
+  bytes => {
+    const header = { key: '__value_schema_id', value: Buffer.from(bytes) }
+    const record = { key: null, value: writeFrame(7, Buffer.of()), headers: [header] }
+    expect(parseFrame(record, 'value').name).toEqual({ by: 'id', name: '7' })
+    expect(scan([record]).scans[0].references).toMatchObject([{ id: null }])
+  },
+)
+
+test.each([
+  [referencesPerBatchMax, referencesPerRequestMax, null, referencesPerBatchMax],
+  [50_000, referencesPerRequestMax, 'batch', referencesPerBatchMax],
+  [11, 10, 'request', 10],
+])('a scan of %i distinct IDs with a budget of %i exceeds %s', (length, budget, limit, kept) => {
+  const batch = Array.from({ length }, (_, at) => ({ value: writeFrame(at + 1, Buffer.of()) }))
+  const [{ exceededLimit, references }] = scan(batch, 'none', budget).scans
+  expect([exceededLimit, references.length]).toEqual([limit, kept])
 })
 
 test('a batch that decompresses beyond the limit is rejected before it is scanned', () => {

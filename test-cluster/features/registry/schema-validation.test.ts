@@ -50,11 +50,12 @@ function framed(id: number, text = ''): Buffer {
   return bytes
 }
 
-async function produceOnce(client: KafkaClient, name: string, list: object[], batch = {}) {
+async function produceOnce(client: KafkaClient, name: string, list: object[], options = {}) {
+  const { acks = -1, ...batch } = options
   const timed = list.map(each => ({ key: null, timestampMs: Date.now(), ...each }))
   const partitionData = [{ index: 0, records: encodeBatch({ records: timed, ...batch }) }]
   const topicData = [{ name, partitionData }]
-  const request = { transactionalId: null, acks: -1, timeoutMs: 5000, topicData }
+  const request = { transactionalId: null, acks, timeoutMs: 5000, topicData }
   return (await client.request(apis.produce, 9, request)).responses[0].partitionResponses[0]
 }
 
@@ -99,6 +100,19 @@ test.each(['none', 'zstd'])('one invalid record rejects a batch (%s)', async com
   })
   expect(await send(valid, { value: null })).toMatchObject({ errorCode: NONE, baseOffset: 0 })
 })
+
+test.each(['none', 'zstd'])(
+  'raw numbers that look like IDs are rejected (%s)',
+  async compression => {
+    const [client, topic] = [connect(), `numbers-${compression}`]
+    await createTopic(client, topic, validatesValues)
+    const records = Array.from({ length: 1001 }, (_, at) => ({ value: framed(at + 1) }))
+    expect(await produceOnce(client, topic, records, { compression })).toMatchObject({
+      errorCode: INVALID_RECORD,
+      errorMessage: expect.stringContaining('more than 1000 distinct schema IDs'),
+    })
+  },
+)
 
 test('batches that are too large for one time slice are validated too', async () => {
   const client = connect()
@@ -175,9 +189,14 @@ test('an outage gives a retriable error, keeps the order, and spares known IDs',
   const [client, other] = [connect(), connect()]
   await createTopic(client, 'outage', validatesValues)
   await createTopic(client, 'plain')
+  await createTopic(client, 'unacknowledged', validatesValues)
+  // The leader's registry reads these two along with the next one, but no producer has used them.
+  const unused = await register('outage-value', 'Unused')
+  const unacknowledged = await register('unacknowledged-value', 'Unacknowledged')
   const known = await register('outage-value', 'Known')
+  const timestampMs = Date.now()
   const send = (to: KafkaClient, id: number, text: string, attempt = produce) =>
-    attempt(to, 'outage', [{ value: framed(id, text) }])
+    attempt(to, 'outage', [{ value: framed(id, text), timestampMs }])
   expect(await send(client, known, 'before')).toMatchObject({ errorCode: NONE })
 
   await cluster.kill(3)
@@ -190,8 +209,26 @@ test('an outage gives a retriable error, keeps the order, and spares known IDs',
     { errorCode: NOT_ENOUGH_REPLICAS, errorMessage: expect.stringContaining('is unavailable') },
     { errorCode: NOT_ENOUGH_REPLICAS, errorMessage: expect.stringContaining('An earlier batch') },
   ])
-  expect(await send(other, known, 'other')).toMatchObject({ errorCode: NONE })
+  expect(await send(other, unused, 'other', produceOnce)).toMatchObject({ errorCode: NONE })
   expect(await client.produce('plain', 0, 'text')).toMatchObject({ errorCode: NONE })
+
+  const repeating = connect()
+  const first = { value: framed(known, 'same'), timestampMs }
+  const repeated = await Promise.all([
+    produceOnce(repeating, 'outage', [first, { value: framed(9999) }]),
+    produceOnce(repeating, 'outage', [{ ...first, timestampMs: timestampMs + 1 }]),
+  ])
+  expect(repeated[1].errorMessage).toContain('An earlier batch')
+
+  // With acks=0, the broker reports the first batch's error by closing the connection.
+  const hasty = connect()
+  await Promise.allSettled(
+    [9999, unacknowledged].map(id =>
+      produceOnce(hasty, 'unacknowledged', [{ value: framed(id) }], { acks: 0 }),
+    ),
+  )
+  const stored = async () => (await other.consume('unacknowledged', 0)).highWatermark
+  await expect.poll(stored, { timeout: 5000 }).toBe(1)
 
   await cluster.restart(3)
   expect(await send(client, 9999, 'first')).toMatchObject({ errorCode: INVALID_RECORD })

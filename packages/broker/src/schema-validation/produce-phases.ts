@@ -13,6 +13,7 @@ import {
 } from '@trimaran/protocol'
 import {
   checkAndScanBatches,
+  referencesPerBatchMax,
   referencesPerRequestMax,
   type ScannedBatches,
   type SchemaQuery,
@@ -36,10 +37,17 @@ import {
   type Subject,
   tooManyReferences,
 } from './rejections.ts'
+import { identityOf } from './retry-order.ts'
 import { keyOf } from './schema-validator.ts'
 
-/** A tenth of a round, so that one request cannot fill it. Its retry asks about the rest. */
-const queriesPerRequestMax = 1000
+/**
+ * A tenth of a round, so that one request cannot fill it. Its retry asks about the rest, and makes
+ * progress because the first batch always fits.
+ */
+const queriesPerRequestMax = referencesPerBatchMax
+const tooManyQueries = retriable(
+  `The request has more than ${queriesPerRequestMax} schema IDs that the leader does not know yet. Retry this batch.`,
+)
 
 const checksOf = (job: ProduceJob): SchemaChecks =>
   (job.schemaChecks ??= { batches: [], referencesLeft: referencesPerRequestMax, verdicts: null })
@@ -67,7 +75,8 @@ export function runChecksWithSchemas(
     }
     return results
   }
-  const result = job.context.threads.run(checkAndScanBatches, input)
+  const data = { rules: input.data, referencesLeft: checksOf(job).referencesLeft }
+  const result = job.context.threads.run(checkAndScanBatches, { data, bytes: input.bytes })
   if (!(result instanceof Promise)) return { ...result, data: keepScans(result.data) }
   return result.then(completed => ({ ...completed, data: keepScans(completed.data) }))
 }
@@ -100,13 +109,16 @@ export function lookUpSchemas(job: ProduceJob): void | Promise<void> {
   const queries = new Map<string, SchemaQuery>()
   const collecting = forEachBatch(job, ({ partition, scan, unconfirmed }) => {
     // Such a batch is rejected whatever the registry says.
-    if (!scan.isComplete || scan.references.some(lacksId)) return
+    if (scan.exceededLimit !== null || scan.references.some(lacksId)) return
     for (const reference of scan.references) {
-      const query = { id: reference.id!, ...subjectOf(partition.topic, reference) }
+      const { subject, addsRecordName } = subjectOf(partition.topic, reference)
+      const query = { id: reference.id!, subject, addsRecordName }
       const key = keyOf(query)
       if (validator.isKnownValid(key)) continue
       unconfirmed.push({ reference, key })
       if (queries.size < queriesPerRequestMax) queries.set(key, query)
+      // This reference gets no verdict, so the batch fails whatever its other references are.
+      else if (!queries.has(key)) return
     }
   })
   const lookUp = (): void | Promise<void> => {
@@ -128,23 +140,28 @@ function decide(
     ...unconfirmed.flatMap(({ reference, key }) => (verdicts?.get(key) === false ? reference : [])),
   ]
   if (invalid.length > 0) return invalidRecords(invalid, each => subjectOf(partition.topic, each))
-  if (!scan.isComplete) return tooManyReferences
+  if (scan.exceededLimit !== null) return tooManyReferences[scan.exceededLimit]
   return unconfirmed.every(({ key }) => verdicts?.has(key)) ? 'valid' : 'unknown'
 }
 
 function rejectionOf(check: SchemaCheck, job: ProduceJob): Rejection | null {
   const { retryOrder, unavailableMessage } = job.context.schemaValidator()
-  const decision = decide(check, checksOf(job))
+  const checks = checksOf(job)
+  const decision = decide(check, checks)
   if (decision === 'valid' && retryOrder.isEmpty) return null
   const { topicId, partition, header } = check.partition.valid!
-  const batch = { firstRecordCrc: check.scan.firstRecordCrc, recordCount: header.recordCount }
+  const batch = identityOf(header, check.scan.firstRecordCrc)
   const key = `${job.client.id}/${topicId}/${partition}`
-  if (retryOrder.admit(key, batch, typeof decision === 'string' ? decision : 'invalid')) return null
+  const verdict = typeof decision === 'string' ? decision : 'invalid'
+  // Nothing is retried with acks=0, so a batch that is held back would be lost.
+  if (job.acks === 0 ? verdict === 'valid' : retryOrder.admit(key, batch, verdict)) return null
   if (typeof decision !== 'string') return decision
   // Only this error makes the producer look for the new leader, whose registry may be available.
   if (job.context.replicas.partition(topicId, partition)?.role !== 'leader')
     return { errorCode: errorCodes.NOT_LEADER_OR_FOLLOWER }
-  return decision === 'unknown' ? retriable(unavailableMessage) : outOfOrder
+  if (decision === 'valid') return outOfOrder
+  const hasDecidedAll = checks.verdicts?.size === queriesPerRequestMax
+  return hasDecidedAll ? tooManyQueries : retriable(unavailableMessage)
 }
 
 /** Must be called in the order of the connection's requests. */

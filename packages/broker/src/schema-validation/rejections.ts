@@ -1,6 +1,7 @@
 /** The errors of schema ID validation. They reveal nothing about the schemas of other subjects. */
 import { errorCodes, recordErrorsMax } from '@trimaran/protocol'
 import {
+  referencesPerBatchMax,
   referencesPerRequestMax,
   type SchemaQuery,
   type SchemaReference,
@@ -36,10 +37,16 @@ export function invalidRecords(
   return { errorCode: errorCodes.INVALID_RECORD, errorMessage, recordErrors }
 }
 
-export const tooManyReferences: Rejection = {
-  errorCode: errorCodes.MESSAGE_TOO_LARGE,
-  errorMessage: `The batches of the request have more than ${referencesPerRequestMax} schema IDs in total. Send smaller requests.`,
-}
+export const tooManyReferences = {
+  batch: {
+    errorCode: errorCodes.INVALID_RECORD,
+    errorMessage: `The batch has more than ${referencesPerBatchMax} distinct schema IDs. Plain binary numbers can look like IDs, so check that the producer uses a schema registry serializer. If it does, send smaller batches.`,
+  },
+  request: {
+    errorCode: errorCodes.MESSAGE_TOO_LARGE,
+    errorMessage: `The batches of the request have more than ${referencesPerRequestMax} schema IDs in total. Send smaller requests.`,
+  },
+} satisfies Record<string, Rejection>
 
 /** Every client retries NOT_ENOUGH_REPLICAS, and knows that the batch was not appended. */
 export const retriable = (errorMessage: string): Rejection => ({

@@ -1,9 +1,23 @@
 import type { Clock } from '@trimaran/common'
+import type { BatchHeader } from '@trimaran/protocol'
 
-/** Recognizes a batch in a retry. A producer without idempotence has no sequence numbers. */
-export interface BatchIdentity {
-  readonly firstRecordCrc: number
+/** Recognizes a batch in a retry, which may have more or fewer records than the first attempt. */
+interface BatchIdentity {
+  /** Identifies the first record. */
+  readonly start: string
   readonly recordCount: number
+}
+
+/**
+ * A producer without idempotence has no sequence numbers, and can send the same record twice, so
+ * the timestamp counts too. A retry with a new timestamp waits for `retryMaxMs` as any later batch
+ * does, which is slow but keeps the order.
+ */
+export function identityOf(header: BatchHeader, firstRecordCrc: number): BatchIdentity {
+  const { producerId, producerEpoch, baseSequence, baseTimestampMs, recordCount } = header
+  const parts =
+    producerId >= 0 ? [producerId, producerEpoch, baseSequence] : [baseTimestampMs, firstRecordCrc]
+  return { start: parts.join('/'), recordCount }
 }
 
 /**
@@ -13,7 +27,7 @@ export interface BatchIdentity {
 const retryMaxMs = 2000
 /** Clients have five batches of a partition in flight by default. */
 const batchesPerQueueMax = 32
-/** Beyond this count the oldest queue is evicted. 20,000 full queues take about 30 MB. */
+/** Beyond this count the oldest queue is evicted. 20,000 full queues take about 60 MB. */
 const queueCountMax = 20_000
 
 interface Queue {
@@ -49,7 +63,7 @@ export class RetryOrder {
   admit(key: string, batch: BatchIdentity, verdict: 'valid' | 'invalid' | 'unknown'): boolean {
     this.#dropOld()
     const batches = this.#queues.get(key)?.batches ?? []
-    const position = batches.findIndex(each => each.firstRecordCrc === batch.firstRecordCrc)
+    const position = batches.findIndex(each => each.start === batch.start)
     if (batches.length > 0 && position !== 0) {
       // An invalid batch is not retried, so nothing may wait for it.
       if (verdict === 'invalid' && position > 0) batches.splice(position, 1)

@@ -1,17 +1,19 @@
 /** Asks this node's schema registry about schema IDs, and remembers the valid ones. */
-import { type Clock, type LogEvent, sleepFor, waitAtMost } from '@trimaran/common'
-import type { SchemaQuery, SchemaVerdicts } from '@trimaran/protocol/schema-references'
+import { type Clock, type LogEvent, waitAtMost } from '@trimaran/common'
+import type {
+  SchemaQuery,
+  SchemaVerdicts,
+  VerdictSource,
+} from '@trimaran/protocol/schema-references'
+import { type Queries, QueryRounds, type Verdicts } from './query-rounds.ts'
 import { RetryOrder } from './retry-order.ts'
 
 export interface SchemaRegistryPort {
   /** Changes whenever a schema may have been removed from a subject. */
   readonly invalidationCount: number
   /** A verdict is false only if it reflects every registration before this call. Never rejects. */
-  checkSchemas(queries: readonly SchemaQuery[]): Promise<SchemaVerdicts>
+  checkSchemas(queries: readonly SchemaQuery[], source: VerdictSource): Promise<SchemaVerdicts>
 }
-
-/** The verdicts by `keyOf`. A query has none if the registry is unavailable. */
-export type Verdicts = ReadonlyMap<string, boolean>
 
 interface Options {
   readonly clock: Clock
@@ -20,20 +22,11 @@ interface Options {
   readonly schemaRegistry?: (() => SchemaRegistryPort | null) | undefined
 }
 
-interface Round {
-  readonly queries: Map<string, SchemaQuery>
-  readonly verdicts: Promise<Verdicts>
-}
-
 /** An entry takes about 100 bytes, or 350 with the longest topic name. */
 const cachedSchemasMax = 50_000
-/** An unknown ID makes the registry read its topic, so this allows 40 reads a second. */
-const roundIntervalMs = 25
-/** The registry decides this many in about 10 ms. The producer of any further one must retry. */
-export const queriesPerRoundMax = 10_000
 /** Later requests on the connection wait too, whatever their topic, so this is short. */
 const waitMsMax = 1000
-/** For this long after a failure, requests do not wait for the registry. */
+/** For this long after a failure, requests do not wait for the source that has failed. */
 const failFastMs = 5000
 
 const noVerdicts: Verdicts = new Map()
@@ -43,7 +36,8 @@ export const keyOf = ({ id, subject, addsRecordName }: SchemaQuery): string =>
 
 /**
  * Rejections are never cached, because the schema may be registered on another node at any moment.
- * Instead, all requests share rounds of queries, of which one runs at a time.
+ * The registry's memory and its topic have separate rounds and fail separately, so that one
+ * producer's unknown ID cannot delay or fail the valid IDs of others during an outage.
  */
 export class SchemaValidator {
   readonly retryOrder: RetryOrder
@@ -51,15 +45,16 @@ export class SchemaValidator {
   /** The keys of valid queries, as of the registry's `#invalidationCount`. */
   readonly #valid = new Set<string>()
   #invalidationCount = 0
-  /** The round that has not started yet. One that has may miss a recent registration. */
-  #nextRound: Round | null = null
-  #lastRound: Promise<unknown> = Promise.resolve()
-  #lastStartMs = -Infinity
-  #failedMs = -Infinity
+  readonly #rounds: Record<VerdictSource, QueryRounds>
+  readonly #failedMs: Record<VerdictSource, number> = { memory: -Infinity, topic: -Infinity }
 
   constructor(options: Options) {
     this.#options = options
     this.retryOrder = new RetryOrder(options.clock)
+    this.#rounds = {
+      memory: new QueryRounds(options.clock, queries => this.#runRound(queries, 'memory')),
+      topic: new QueryRounds(options.clock, queries => this.#runRound(queries, 'topic')),
+    }
   }
 
   get #registry(): SchemaRegistryPort | null {
@@ -84,43 +79,46 @@ export class SchemaValidator {
     this.#invalidationCount = invalidationCount
   }
 
-  /** `queries` are indexed by `keyOf`. Never rejects. */
-  lookUp(queries: ReadonlyMap<string, SchemaQuery>): Verdicts | Promise<Verdicts> {
-    const registry = this.#registry
-    if (registry === null) return this.#onFailure()
-    const round = (this.#nextRound ??= this.#scheduleRound(registry))
-    for (const [key, query] of queries) {
-      if (round.queries.size === queriesPerRoundMax) break
-      round.queries.set(key, query)
-    }
+  /** Never rejects. */
+  lookUp(queries: Queries): Verdicts | Promise<Verdicts> {
+    if (this.#registry === null) return this.#onFailure('memory')
+    const { clock } = this.#options
+    const deadlineMs = clock.monotonicMs() + waitMsMax
+    const asking = this.#ask('memory', queries, waitMsMax)
+    if (asking === null) return noVerdicts
+    return asking.then(async inMemory => {
+      const unknown = new Map(queries.entries().filter(([key]) => !inMemory.has(key)))
+      const leftMs = deadlineMs - clock.monotonicMs()
+      const inTopic =
+        unknown.size > 0 && leftMs > 0 ? await this.#ask('topic', unknown, leftMs) : null
+      const verdicts = new Map<string, boolean>()
+      for (const key of queries.keys()) {
+        const verdict = inMemory.get(key) ?? inTopic?.get(key)
+        if (verdict !== undefined) verdicts.set(key, verdict)
+      }
+      return verdicts
+    })
+  }
+
+  /** Returns null if the source has failed recently. */
+  #ask(source: VerdictSource, queries: Queries, waitMs: number): Promise<Verdicts> | null {
     // The round runs even if nobody waits for it, and so detects the end of an outage.
-    if (this.#hasFailedRecently) return noVerdicts
-    return waitAtMost(this.#options.clock, waitMsMax, round.verdicts).then(
-      verdicts => verdicts ?? this.#onFailure(),
+    const round = this.#rounds[source].add(queries)
+    if (this.#hasFailedRecently(source)) return null
+    return waitAtMost(this.#options.clock, waitMs, round).then(
+      verdicts => verdicts ?? this.#onFailure(source),
     )
   }
 
-  get #hasFailedRecently(): boolean {
-    return this.#options.clock.monotonicMs() < this.#failedMs + failFastMs
+  #hasFailedRecently(source: VerdictSource): boolean {
+    return this.#options.clock.monotonicMs() < this.#failedMs[source] + failFastMs
   }
 
-  #scheduleRound(registry: SchemaRegistryPort): Round {
-    const { clock } = this.#options
-    const queries = new Map<string, SchemaQuery>()
-    const verdicts = this.#lastRound.then(async () => {
-      const delayMs = this.#lastStartMs + roundIntervalMs - clock.monotonicMs()
-      if (delayMs > 0) await sleepFor(clock, delayMs)
-      this.#nextRound = null
-      this.#lastStartMs = clock.monotonicMs()
-      return this.#runRound(registry, queries)
-    })
-    this.#lastRound = verdicts
-    return { queries, verdicts }
-  }
-
-  async #runRound(registry: SchemaRegistryPort, queries: Round['queries']): Promise<Verdicts> {
+  async #runRound(queries: Queries, source: VerdictSource): Promise<Verdicts> {
+    const registry = this.#registry
+    if (registry === null) return noVerdicts
     const { invalidationCount } = registry
-    const results = await registry.checkSchemas([...queries.values()])
+    const results = await registry.checkSchemas([...queries.values()], source)
     this.#dropOutdated()
     const mayCache = invalidationCount === this.#invalidationCount
     if (this.#valid.size + queries.size > cachedSchemasMax) this.#evictFor(results)
@@ -130,8 +128,8 @@ export class SchemaValidator {
       if (isValid !== null) verdicts.set(key, isValid)
       if (isValid === true && mayCache) this.#valid.add(key)
     }
-    if (verdicts.size < queries.size) this.#onFailure()
-    else this.#failedMs = -Infinity
+    if (source === 'topic' && verdicts.size < queries.size) this.#onFailure(source)
+    else this.#failedMs[source] = -Infinity
     return verdicts
   }
 
@@ -144,11 +142,11 @@ export class SchemaValidator {
     }
   }
 
-  #onFailure(): Verdicts {
+  #onFailure(source: VerdictSource): Verdicts {
     const { clock, logEvent } = this.#options
-    if (!this.#hasFailedRecently)
+    if (!this.#hasFailedRecently(source))
       logEvent('warn', 'schema IDs cannot be validated', { reason: this.unavailableMessage })
-    this.#failedMs = clock.monotonicMs()
+    this.#failedMs[source] = clock.monotonicMs()
     return noVerdicts
   }
 }

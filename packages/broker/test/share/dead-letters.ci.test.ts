@@ -104,6 +104,15 @@ async function readDeadLetters(share) {
 }
 
 describe('dead-letter records', () => {
+  test('a queue with schema ID validation accepts records without an ID', async () => {
+    const queue = await start()
+    queue.cluster.setTopicConfig('dlq.jobs', 'confluent.value.schema.validation', 'true')
+    await queue.produce(2)
+    await queue.rejectAll()
+    expect(await queue.read()).toHaveLength(2)
+    expect(await queue.startOffset()).toBe(2)
+  })
+
   test('only rejected records and those at the delivery limit are written', async () => {
     const queue = await start()
     await queue.produce(5)

@@ -1,7 +1,8 @@
 /**
  * Collects the schema IDs of a produced batch while its records are validated, so that schema ID
  * validation needs no second pass and no second decompression. The framing is the one that
- * `schema/src/wire-format.ts` decodes, but it is read here without allocating for each record.
+ * `schema/src/wire-format.ts` decodes, but it is read here without allocating for each record. The
+ * two differ only for a malformed header, which `#readHeader` explains.
  */
 import type { Job, JobPayload } from '@trimaran/common'
 import { int32At } from '../big-endian.ts'
@@ -32,6 +33,12 @@ export interface SchemaQuery {
   readonly addsRecordName: boolean
 }
 
+/**
+ * Where the registry looks for a schema. Its memory responds at once, even during an outage, but it
+ * can only confirm a schema. Rejecting one takes a read of the topic.
+ */
+export type VerdictSource = 'memory' | 'topic'
+
 /** A verdict is null if the schema is not in the registry's memory, which may be outdated. */
 export type SchemaVerdicts = readonly (boolean | null)[]
 
@@ -46,11 +53,17 @@ export interface SchemaReference {
 
 export interface SchemaScan {
   readonly references: SchemaReference[]
-  /** False if the request has more references than `referencesPerRequestMax`. */
-  isComplete: boolean
-  /** Recognizes a retry, even if the producer has built the batch again. */
+  /** Set if `references` is incomplete, because the batch or its request has too many. */
+  exceededLimit: 'batch' | 'request' | null
+  /** Helps to recognize a retry, even if the producer has built the batch again. */
   firstRecordCrc: number
 }
+
+/**
+ * The references of one batch are looked up without yielding the event loop. Real batches have a
+ * few, but every small big-endian number looks like another ID.
+ */
+export const referencesPerBatchMax = 1000
 
 /**
  * A reference takes about 300 bytes, so these take 15 MB. A request of the default maximum size has
@@ -112,8 +125,9 @@ class PartScanner {
     if (this.#last !== null) (this.#earlier ??= new Map()).set(this.#last.id, this.#last)
     const known = this.#earlier?.get(id)
     if (known !== undefined) return (this.#last = known)
-    if (this.#budget.referencesLeft === 0) {
-      this.#scan.isComplete = false
+    const isBatchFull = this.#scan.references.length === referencesPerBatchMax
+    if (isBatchFull || this.#budget.referencesLeft === 0) {
+      this.#scan.exceededLimit = isBatchFull ? 'batch' : 'request'
       return null
     }
     this.#budget.referencesLeft--
@@ -123,8 +137,9 @@ class PartScanner {
   }
 
   /**
-   * Returns undefined if there is no header. Deserializers prefer a header to the prefix, so a
-   * malformed one gives null even if the prefix is valid.
+   * Returns undefined if there is no header. A malformed one gives null even if the prefix is
+   * valid, because Confluent's deserializers fail on such a record. `parseFrame` falls back to the
+   * prefix instead, so that our tools can show as much as possible of what is already stored.
    */
   #readHeader(cursor: RecordCursor): SchemaId | null | undefined {
     const { bytes } = cursor
@@ -149,7 +164,7 @@ class PartScanner {
 
 /** Scans one batch. The result is meaningful only if the batch has passed its other checks. */
 export class SchemaScanner implements RecordVisitor {
-  readonly scan: SchemaScan = { references: [], isComplete: true, firstRecordCrc: 0 }
+  readonly scan: SchemaScan = { references: [], exceededLimit: null, firstRecordCrc: 0 }
   readonly #keys: PartScanner | null
   readonly #values: PartScanner | null
 
@@ -177,9 +192,14 @@ export interface ScannedBatches {
   readonly scans: readonly (SchemaScan | null)[]
 }
 
-function withScanners({ data, bytes }: JobPayload<readonly TopicRules[]>) {
-  const budget = { referencesLeft: referencesPerRequestMax }
-  const rules = data.map(each => ({
+/** `referencesLeft` is what the request's uncompressed batches have left of its budget. */
+interface ScanInput extends Readonly<ReferenceBudget> {
+  readonly rules: readonly TopicRules[]
+}
+
+function withScanners({ data, bytes }: JobPayload<ScanInput>) {
+  const budget = { referencesLeft: data.referencesLeft }
+  const rules = data.rules.map(each => ({
     ...each,
     visitor: each.subjectStrategies && new SchemaScanner(each.subjectStrategies, budget),
   }))
@@ -193,7 +213,7 @@ function withScanners({ data, bytes }: JobPayload<readonly TopicRules[]>) {
 }
 
 /** `checkBatches`, with the same limits on decompression, that also scans the batches. */
-export const checkAndScanBatches: Job<readonly TopicRules[], ScannedBatches> = {
+export const checkAndScanBatches: Job<ScanInput, ScannedBatches> = {
   name: 'check-and-scan-batches',
   run(payload) {
     const { input, addScans } = withScanners(payload)
