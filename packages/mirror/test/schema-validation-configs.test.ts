@@ -21,8 +21,19 @@ test('validation is copied under the name that the source has set, and is then i
   const source = [...defaults({ [redpanda]: 'false' }), ...overrides(set)]
   const { configs, translations } = translateConfigs('orders', source)
   expect(configs).toEqual(set)
-  expect(translations).toEqual([expect.stringContaining('must run the schema registry')])
+  expect(translations).toEqual([expect.stringContaining('runs the schema registry')])
   expect(diffConfigs('orders', source, overrides(set)).changes).toEqual([])
+})
+
+test('validation with a custom strategy is left out, and does not block the topic', () => {
+  const source = overrides({ [confluent]: 'true', [strategy]: 'com.example.Custom' })
+  const validationProblem = expect.stringContaining('com.example.Custom')
+  expect(translateConfigs('orders', source)).toMatchObject({ problems: [], validationProblem })
+  expect(diffConfigs('orders', source, [])).toEqual({
+    changes: [],
+    problems: [],
+    validationProblem,
+  })
 })
 
 test("Redpanda's name wins over Confluent's", () => {

@@ -1,5 +1,6 @@
 /** Decides from the facts of both clusters whether and how the topics can be mirrored. */
 import { must, zeroUuid } from '@trimaran/common'
+import { isSchemaValidationKey } from '@trimaran/metadata'
 import {
   planError,
   type PlanIssue,
@@ -11,7 +12,13 @@ import { describeByText } from '../rejection.ts'
 import type { SchemaAccess } from '../schemas.ts'
 import type { Mirror } from '../target-state.ts'
 import type { SourceTopic, TargetFacts, TargetTopic } from './facts.ts'
-import { configValue, isFenced, minIsrKey, translateConfigs } from './mirrored-configs.ts'
+import {
+  configValue,
+  isFenced,
+  minIsrKey,
+  translateConfigs,
+  validationWarning,
+} from './mirrored-configs.ts'
 import { isCopying } from './selection.ts'
 
 export interface PlanOptions extends SelectionOptions, SchemaAccess {
@@ -31,6 +38,8 @@ export interface PlannedTopic extends Pick<SourceTopic, 'name' | 'partitionCount
   readonly minInSyncReplicas: number
   readonly configs: Readonly<Record<string, string>>
   readonly droppedKeys: readonly string[]
+  /** Why the source's schema ID validation is not copied. The plan has a warning for it. */
+  readonly validationProblem?: string
 }
 
 interface Candidate {
@@ -101,6 +110,7 @@ function* findWarnings({ source, target, planned }: Candidate) {
     yield 'Some source partitions returned no records, so their message format is checked only during the copy.'
   if (target.creationError === undefined && planned.replicationFactor < source.replicationFactor)
     yield 'The replication factor is lower on the target than on the source.'
+  if (planned.validationProblem !== undefined) yield validationWarning(planned.validationProblem)
 }
 
 /** Returns each message once, with the topics that it applies to. */
@@ -128,7 +138,11 @@ export function decidePlan(
     const mirror = mirrors.get(name)
     const action =
       mirror?.state === 'mirroring' ? 'resume' : target.partitionCount > 0 ? 'reuse' : 'create'
-    const { configs, droppedKeys, problems } = translateConfigs(name, source.configs ?? [])
+    const translated = translateConfigs(name, source.configs ?? [])
+    const { configs, droppedKeys, problems } = translated
+    const validationProblem = translated.validationProblem ?? target.validationProblem
+    if (validationProblem !== undefined)
+      for (const key of Object.keys(configs).filter(isSchemaValidationKey)) delete configs[key]
     issues.push(...problems.map(action === 'resume' ? planWarning : planError))
     if (target.creationError !== undefined)
       issues.push(planError(`Cannot create ${name} on the target: ${target.creationError}`))
@@ -136,7 +150,12 @@ export function decidePlan(
     if (replication.minInSyncReplicas > minIsrOf(target))
       configs[minIsrKey] = String(replication.minInSyncReplicas)
     const planned = { name, sourceTopicId, partitionCount, ...replication, configs, droppedKeys }
-    return { source, target, mirror, planned: { ...planned, action } }
+    return {
+      source,
+      target,
+      mirror,
+      planned: { ...planned, action, ...(validationProblem && { validationProblem }) },
+    }
   })
   issues.push(
     ...collect(candidates, each => findErrors(each, options)).map(planError),

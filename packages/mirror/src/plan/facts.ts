@@ -1,5 +1,6 @@
 /** Reads what the plan needs to know about the topics on both clusters, and changes nothing. */
 import { ResponseError } from '@trimaran/admin/client'
+import { alterConfigsPerResource, topicResource } from '@trimaran/admin/configs'
 import {
   fetchOffsetBounds,
   fetchOneBatch,
@@ -12,12 +13,18 @@ import { RequestRound, splitIntoChunks } from '@trimaran/admin/request-round'
 import { createTopics } from '@trimaran/admin/topics'
 import { type ClusterClient, latest, RetriableError, type TopicMetadata } from '@trimaran/client'
 import { toPartitionName } from '@trimaran/client/partition-name'
+import { isSchemaValidationKey } from '@trimaran/metadata'
 import { errorCodes, errorInfo, MAGIC, MAGIC_OFFSET } from '@trimaran/protocol'
 import type { MirrorContext } from '../context.ts'
 import { namesOf } from '../rejection.ts'
 import { brokerTimeoutMs, listTopics } from '../requests.ts'
 import { describeMirrors, type Mirror } from '../target-state.ts'
-import { type Configs, readConfigs, topicsPerRequest } from './mirrored-configs.ts'
+import {
+  type Configs,
+  readConfigs,
+  topicsPerRequest,
+  translateConfigs,
+} from './mirrored-configs.ts'
 
 /** `unknown` if the leader did not return the first batch. */
 type FirstBatch = 'supported' | 'oldFormat' | 'denied' | 'unknown'
@@ -38,6 +45,8 @@ export type SourceTopic = NamedTopic & TopicSettings & { readonly firstBatches: 
 export interface TargetTopic extends TopicSettings {
   readonly hasRecords?: boolean
   readonly creationError?: string | undefined
+  /** Why the target rejects the source topic's schema ID validation. */
+  readonly validationProblem?: string
 }
 
 export interface TargetFacts {
@@ -88,8 +97,12 @@ export async function readSource(
   return topics.map(topic => ({ ...topic, firstBatches: byTopic.get(topic.name) ?? [] }))
 }
 
-export const readTarget = (target: ClusterClient, names: readonly string[]): Promise<TargetFacts> =>
+export const readTarget = (
+  target: ClusterClient,
+  sources: readonly SourceTopic[],
+): Promise<TargetFacts> =>
   target.retry(async () => {
+    const names = namesOf(sources)
     const all = (await listTopics(target)).topics
     const missing = names.filter(name => !all.has(name))
     const topics = await validateCreation(target, missing)
@@ -101,10 +114,53 @@ export const readTarget = (target: ClusterClient, names: readonly string[]): Pro
     const used = new Set(ordinary.filter(at => ends.get(toPartitionName(at))).map(at => at.topic))
     for (const topic of await withSettings(target, existing))
       topics.set(topic.name, { ...topic, hasRecords: used.has(topic.name) })
+    for (const [name, validationProblem] of await probeValidation(target, sources, all))
+      topics.set(name, { ...topics.get(name)!, validationProblem })
     // Read the states after the offsets, or a concurrent copier could be mistaken for a producer.
     const mirrors = await describeMirrors(target)
     return { brokerCount: (await registeredBrokers(target)).length, topics, mirrors }
   })
+
+/**
+ * Returns the target's reason for each topic whose schema ID validation it rejects. Only its
+ * controller knows whether every broker has a registry and a recent release. Other errors are left
+ * to the checks and changes that do not depend on validation.
+ */
+async function probeValidation(
+  target: ClusterClient,
+  sources: readonly SourceTopic[],
+  existing: ReadonlyMap<string, unknown>,
+): Promise<Map<string, string>> {
+  const validated = sources.flatMap(({ name, configs: source }) => {
+    const all = Object.entries(translateConfigs(name, source ?? []).configs)
+    const configs = all.filter(([key]) => isSchemaValidationKey(key))
+    return configs.length > 0 ? { name, partitions: 1, configs } : []
+  })
+  const problems = new Map<string, string>()
+  const options = { validateOnly: true }
+  for (const chunk of splitIntoChunks(validated, topicsPerRequest)) {
+    const missing = chunk.filter(({ name }) => !existing.has(name))
+    const alterations = chunk
+      .filter(({ name }) => existing.has(name))
+      .map(({ name, configs }) => [topicResource(name), configs] as const)
+    const altered = await alterConfigsPerResource(target, alterations, options)
+    const results = [
+      ...(missing.length > 0 ? await createTopics(target, missing, options) : []),
+      ...altered.map((each, index) => ({ ...each, name: alterations[index]![0].resourceName })),
+    ]
+    for (const result of results) {
+      const { name, errorCode } = result
+      if (errorCode === errorCodes.INVALID_CONFIG)
+        problems.set(name, new ResponseError(result).message)
+      else if (errorInfo(errorCode).retriable)
+        throw new RetriableError(
+          `Cannot check ${name} on the target: ${new ResponseError(result).message}`,
+          true,
+        )
+    }
+  }
+  return problems
+}
 
 async function validateCreation(
   target: ClusterClient,

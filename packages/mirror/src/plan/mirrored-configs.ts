@@ -102,8 +102,24 @@ function effectiveSchemaValidation(source: Configs): Configs {
   })
 }
 
+export const hasValidation = (configs: Configs): boolean =>
+  effectiveSchemaValidation(configs).length > 0
+
+/** Validation is all or nothing, because another strategy would reject the source's producers. */
+function supportedSchemaValidation(topic: string, source: Configs) {
+  const entries = effectiveSchemaValidation(source)
+  const validationProblem = entries
+    .map(({ name, value }) => checkConfig('topic', topic, name, toKafkaValue(name, value ?? '')))
+    .find(issue => issue !== null)?.message
+  return { validation: validationProblem === undefined ? entries : [], validationProblem }
+}
+
+/** The records can be copied all the same, so this is never more than a warning. */
+export const validationWarning = (problem: string): string =>
+  `Schema ID validation is not copied, so the target will accept records without a registered schema ID. ${problem}`
+
 const validationNote =
-  "Schema ID validation is copied. Every broker of the target must run the schema registry, with the source's schemas."
+  "Schema ID validation is copied if every broker of the target runs the schema registry, which then needs the source's schemas."
 
 export function translateConfigs(topic: string, source: Configs) {
   const configs: Record<string, string> = {}
@@ -112,7 +128,7 @@ export function translateConfigs(topic: string, source: Configs) {
   const translations: string[] = []
   /** The target keeps its current value of these keys. */
   const heldKeys = new Set(isFenced(source) ? Object.keys(fenceConfigs) : [])
-  const validation = effectiveSchemaValidation(source)
+  const { validation, validationProblem } = supportedSchemaValidation(topic, source)
   const others = withTimestampLimits(source).filter(({ name }) => !isSchemaValidationKey(name))
   if (validation.length > 0) translations.push(validationNote)
   for (const entry of [...others, ...validation]) {
@@ -134,11 +150,18 @@ export function translateConfigs(topic: string, source: Configs) {
       heldKeys.add(name)
     }
   }
-  return { configs, droppedKeys: droppedKeys.toSorted(), translations, problems, heldKeys }
+  return {
+    configs,
+    droppedKeys: droppedKeys.toSorted(),
+    translations,
+    problems,
+    heldKeys,
+    validationProblem,
+  }
 }
 
 export function diffConfigs(topic: string, source: Configs, target: Configs) {
-  const { configs, problems, heldKeys } = translateConfigs(topic, source)
+  const { configs, problems, heldKeys, validationProblem } = translateConfigs(topic, source)
   const overrides = target.filter(({ configSource }) => configSource === configSources.topic)
   // Trimaran does not report a key of schema ID validation once it has been deleted.
   const deleted = overrides.filter(
@@ -148,7 +171,7 @@ export function diffConfigs(topic: string, source: Configs, target: Configs) {
     .filter(({ name, value }) => isCopied(name) && value !== null && !heldKeys.has(name))
     .filter(({ name }) => configs[name] !== configValue(overrides, name))
     .map(({ name }): ConfigChange => [name, configs[name] ?? null])
-  return { changes, problems }
+  return { changes, problems, validationProblem }
 }
 
 /** A topic has about 40 keys, so its configs stay below the controller's 10,000 records. */

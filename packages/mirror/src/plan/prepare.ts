@@ -3,25 +3,45 @@
  * Every step is idempotent, so commands can be interrupted or run concurrently.
  */
 import { type ItemStatus, ResponseError, retryUnlessSuccess } from '@trimaran/admin/client'
-import { alterConfigs, topicResource } from '@trimaran/admin/configs'
+import { alterConfigs, type ConfigChange, topicResource } from '@trimaran/admin/configs'
 import { splitIntoChunks } from '@trimaran/admin/request-round'
 import { createPartitions, createTopics } from '@trimaran/admin/topics'
 import { type ClusterClient, RetriableError } from '@trimaran/client'
+import { isSchemaValidationKey } from '@trimaran/metadata'
 import type { Difference } from '@trimaran/metadata/mirror-inventory'
 import { errorCodes, errorInfo } from '@trimaran/protocol'
 import type { MirrorContext } from '../context.ts'
 import { followLeaderEpochs } from '../leader-epochs.ts'
-import { namesOf, rejectIfBlocked, Rejection } from '../rejection.ts'
+import { describeByText, namesOf, rejectIfBlocked, Rejection } from '../rejection.ts'
 import { listTopics } from '../requests.ts'
 import { describeMirrors, startMirrors } from '../target-state.ts'
 import { isSameTopic, type PlannedTopic } from './decision.ts'
-import { diffConfigs, readConfigs, topicsPerRequest } from './mirrored-configs.ts'
+import {
+  diffConfigs,
+  hasValidation,
+  readConfigs,
+  topicsPerRequest,
+  validationWarning,
+} from './mirrored-configs.ts'
 import type { MirrorPlan } from './plan.ts'
+
+/**
+ * The topics for which a command has warned that their schema ID validation is not copied. Every
+ * sync finds them again, and each command has its own client for the target.
+ */
+const warnedByCommand = new WeakMap<ClusterClient, Set<string>>()
+const warnedTopics = (target: ClusterClient): Set<string> =>
+  warnedByCommand.getOrInsertComputed(target, () => new Set())
 
 /** @throws Rejection */
 export async function prepareTarget(context: MirrorContext, plan: MirrorPlan): Promise<void> {
   const { target, signal, onEvent } = context
   rejectIfBlocked(plan.issues, context)
+  // A standby omits the plan's warnings for the topics that it adds later, and the sync warns then.
+  const warnings = plan.issues.filter(({ level }) => level === 'warning')
+  for (const { name, validationProblem: problem } of plan.topics)
+    if (problem !== undefined && warnings.some(({ message }) => message.endsWith(problem)))
+      warnedTopics(target).add(name)
   const missing = plan.topics.filter(({ action }) => action === 'create')
   let createdCount = 0
   for (const chunk of splitIntoChunks(missing, topicsPerRequest)) {
@@ -74,6 +94,7 @@ async function start(
 /**
  * Applies the source's config changes and added partitions to the topics that are mirroring, and
  * returns any problems. Skips deleted and recreated source topics, which the copier reports.
+ * Schema ID validation that the target rejects gives only a warning, and is tried again next time.
  */
 export async function syncTopics(
   context: MirrorContext,
@@ -94,6 +115,7 @@ export async function syncTopics(
           `Cannot change ${name} to ${change} on the target: ${new ResponseError(failed).message}`,
         )
     }
+    const unvalidated: { name: string; text: string }[] = []
     const names = namesOf(await findFollowed(context, topics))
     const sourceConfigs = await readConfigs(source, names)
     const targetConfigs = await readConfigs(target, names)
@@ -120,10 +142,24 @@ export async function syncTopics(
       }
       const diff = diffConfigs(name, from, to)
       for (const reason of diff.problems) report(name, reason)
-      if (diff.changes.length === 0) continue
-      const text = diff.changes.map(([key, value]) => `${key}=${value ?? '(default)'}`).join(', ')
-      record(name, text, await alterConfigs(target, [topicResource(name)], diff.changes))
+      let { validationProblem } = diff
+      // A request changes all of its configs or none, so validation gets its own.
+      const isValidation = ([key]: ConfigChange): boolean => isSchemaValidationKey(key)
+      for (const [validates, changes] of Map.groupBy(diff.changes, isValidation)) {
+        const results = await alterConfigs(target, [topicResource(name)], changes)
+        const rejected = results.find(({ errorCode }) => errorCode === errorCodes.INVALID_CONFIG)
+        const text = changes.map(([key, value]) => `${key}=${value ?? '(default)'}`).join(', ')
+        // Outdated validation on the target could reject producers, so that remains a problem.
+        if (validates && rejected !== undefined && !hasValidation(to))
+          validationProblem = new ResponseError(rejected).message
+        else record(name, text, results)
+      }
+      if (validationProblem === undefined) warnedTopics(target).delete(name)
+      else if (!warnedTopics(target).has(name))
+        unvalidated.push({ name, text: validationWarning(validationProblem) })
     }
+    for (const { name } of unvalidated) warnedTopics(target).add(name)
+    for (const message of describeByText(unvalidated)) onEvent({ kind: 'warning', message })
     return problems
   })
 }
