@@ -100,7 +100,7 @@ export async function planMirror(
     )
   const selected = names.map(name => available.get(name)!)
   const sourceFacts = await readSource(context, selected)
-  const targetFacts = await readTarget(target, names)
+  const targetFacts = await readTarget(target, sourceFacts)
   const decision = decidePlan(sourceFacts, targetFacts, options)
   const decided = new Set(decision.issues.map(each => each.message))
   const found = checksReadiness

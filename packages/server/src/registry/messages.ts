@@ -1,6 +1,10 @@
 /** Messages between a node's main thread and its schema registry worker. */
 import type { LogEvent } from '@trimaran/common'
-import type { SchemaQuery, SchemaVerdicts } from '@trimaran/protocol/schema-references'
+import type {
+  SchemaQuery,
+  SchemaVerdicts,
+  VerdictSource,
+} from '@trimaran/protocol/schema-references'
 import type { RegistryRequest, RegistryResponse } from '@trimaran/registry/exchange'
 import type { Ping, Reply } from '@trimaran/runtime/threads/supervised-worker'
 import type { HttpResponse } from '../http-service/responder.ts'
@@ -18,7 +22,11 @@ export type Call =
   | { readonly kind: 'request'; readonly request: RegistryRequest }
   | { readonly kind: 'clear' }
   | { readonly kind: 'status' }
-  | { readonly kind: 'checkSchemas'; readonly queries: readonly SchemaQuery[] }
+  | {
+      readonly kind: 'checkSchemas'
+      readonly queries: readonly SchemaQuery[]
+      readonly source: VerdictSource
+    }
   | LoginCall
 
 /** The result of each kind of call. Any call can also fail with an error response. */

@@ -2,7 +2,11 @@
 import type { SchemaRegistryPort } from '@trimaran/broker'
 import { bean } from '@trimaran/common/metrics'
 import { tiersWithUnloadedSchemas } from '@trimaran/metadata'
-import type { SchemaQuery, SchemaVerdicts } from '@trimaran/protocol/schema-references'
+import type {
+  SchemaQuery,
+  SchemaVerdicts,
+  VerdictSource,
+} from '@trimaran/protocol/schema-references'
 import type { RegistryRequest, RegistryResponse } from '@trimaran/registry/exchange'
 import { registryPolicy } from '../http-service.lazy.ts'
 import { Responder } from '../http-service/responder.ts'
@@ -111,10 +115,13 @@ class RegistryServer implements NodeRegistry {
     return this.#server.handler?.service.invalidationCount ?? 0
   }
 
-  async checkSchemas(queries: readonly SchemaQuery[]): Promise<SchemaVerdicts> {
+  async checkSchemas(
+    queries: readonly SchemaQuery[],
+    source: VerdictSource,
+  ): Promise<SchemaVerdicts> {
     const result = await this.#server
       .load()
-      .then(({ service }) => service.thread.call({ kind: 'checkSchemas', queries }))
+      .then(({ service }) => service.thread.call({ kind: 'checkSchemas', queries, source }))
       .catch((error: unknown) => this.#server.onError(error))
     return 'verdicts' in result ? result.verdicts : queries.map(() => null)
   }

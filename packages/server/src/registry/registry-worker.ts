@@ -77,7 +77,8 @@ async function execute(call: Call): Promise<Result> {
   try {
     if (call.kind === 'request') return encode(await registry.handle(call.request))
     if (call.kind === 'status') return { exceedsMemory: registry.exceedsMemory }
-    if (call.kind === 'checkSchemas') return { verdicts: await registry.checkSchemas(call.queries) }
+    if (call.kind === 'checkSchemas')
+      return { verdicts: await registry.checkSchemas(call.queries, call.source) }
     await registry.clear()
     return null
   } catch (err) {
