@@ -17,7 +17,7 @@ import { dropInvalidEmptyValues } from './sources/empty-values.ts'
 import type { Environment } from './sources/environment.ts'
 import { rejectIgnoredRetention } from './keys/ignored-retention.ts'
 import { checkIgnoredSecurity } from './keys/ignored-security.ts'
-import { initialAclNotices } from './bootstrap/initial-acls.ts'
+import { initialAclNotices } from './initial-acls.lazy.ts'
 import { bindLoopbackByDefault, resolveHttpAddress } from './network/implicit-addresses.ts'
 import { parseInitialSecurity } from './bootstrap/initial-security.ts'
 import { type InitialTopic, parseInitialTopics } from './bootstrap/initial-topics.ts'
@@ -172,7 +172,10 @@ export function loadConfig(sources: ConfigSources): ServerConfig {
       value.trim() !== '' || built.properties.get(key) === ''
     const configuredKeys = new Set([...merged.resolved].filter(isSet).map(([key]) => key))
     const config = { ...built, configuredKeys }
-    const notices = [...config.notices, ...initialAclNotices(config.properties)]
+    const notices = [
+      ...config.notices,
+      ...(config.properties.get('initial.acls') ? initialAclNotices(config.properties) : []),
+    ]
     const registryListener = parseRegistryListener(config, notices)
     const proxyListener = parseServiceListener(proxyService, config, notices)
     const { variables } = merged.fromEnvironment

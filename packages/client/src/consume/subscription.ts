@@ -9,13 +9,11 @@ import {
 import { toPartitionName } from '../partition-name.ts'
 import {
   PartitionReader,
-  earliest,
-  latest,
-  listOffsets,
   type ConsumedRecord,
   type Position,
   type ReaderOptions,
 } from './reader.ts'
+import { earliest, latest, listOffsets } from './offsets.ts'
 import type { ClusterClient, TopicMetadata } from '../cluster-client.ts'
 import { ClientError } from '../errors.ts'
 

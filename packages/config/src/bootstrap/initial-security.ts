@@ -1,5 +1,5 @@
 import type { InitialSecurity } from '@trimaran/metadata'
-import { parseInitialAcls } from './initial-acls.ts'
+import { parseInitialAcls } from '../initial-acls.lazy.ts'
 import {
   extractAddScramValues,
   savedCredentials,
@@ -23,7 +23,8 @@ export function parseInitialSecurity(
   addScram: readonly string[] = [],
 ): InitialSecurity {
   const key = 'initial.scram.credentials'
-  const acls = parseInitialAcls(properties.get('initial.acls') ?? '')
+  const rules = properties.get('initial.acls')
+  const acls = rules ? parseInitialAcls(rules) : []
   if (
     acls.length > 0 &&
     (properties.get('authorizer.class.name') ?? '') === '' &&

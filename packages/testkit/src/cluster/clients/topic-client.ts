@@ -9,7 +9,6 @@ import {
   earliest,
   latest,
   listOffsets,
-  PartitionReader,
   type ConsumedRecord,
   type Position,
 } from '@trimaran/client'
@@ -187,6 +186,7 @@ export class TopicClient {
     needsMore: (found: readonly RawRecord[]) => boolean,
     { hasUnread, deadlineMs, readCommitted }: ReadOptions,
   ): Promise<RawRecord[]> {
+    const { PartitionReader } = await import('@trimaran/client/reader')
     const reader = new PartitionReader(this.#client, { readCommitted, maxWaitMs: 0 })
     const found: RawRecord[] = []
     // Poll at least once, even if the deadline has passed.
