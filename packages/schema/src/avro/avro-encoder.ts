@@ -4,7 +4,13 @@ import { SchemaError } from '../format.ts'
 import { JsonNumber, type JsonObject, type JsonValue, parseJson } from '../json-text.ts'
 import { outputBytesMax, StepBudget, valueDepthMax } from './avro-limits.ts'
 import { describeList, describePath, describeValue, type Path, rootPath } from './avro-messages.ts'
-import { bytesFromJson, describeInput, floatFromJson, integerFromJson } from './avro-scalars.ts'
+import {
+  bytesFromCharacters,
+  bytesFromJson,
+  describeInput,
+  floatFromJson,
+  integerFromJson,
+} from './avro-scalars.ts'
 import {
   type AvroType,
   branchName,
@@ -53,6 +59,11 @@ interface Position extends Path {
    * of base64, and a union takes the first branch that matches, in declaration order.
    */
   readonly isDefault: boolean
+  /**
+   * True if the input has the JSON encoding of Avro's specification. A string then has one
+   * character per byte, whatever its logical type, and an object names a union's branch.
+   */
+  readonly isAvroJson: boolean
 }
 
 /** Returned instead of thrown, because mismatches are routine while a union branch is chosen. */
@@ -61,23 +72,24 @@ interface Mismatch {
   readonly describe: () => string
 }
 
-function rootPosition(type: AvroType, depth: number): Position {
+function rootPosition(type: AvroType, depth: number, isAvroJson = false): Position {
   const { parent, segment } = rootPath(type)
-  return { parent, segment, isDefault: false, depth }
+  return { parent, segment, isDefault: false, isAvroJson, depth }
 }
 
 const descend = (parent: Position, segment: string, isDefault = parent.isDefault): Position => ({
   parent,
   segment,
   isDefault,
+  isAvroJson: parent.isAvroJson,
   depth: parent.depth + 1,
 })
 
-function describeExpected(type: AvroType): string {
+function describeExpected(type: AvroType, isAvroJson: boolean): string {
   if (type.kind === 'enum') return `one of ${describeList(type.symbols, describeValue)}`
-  if (type.kind !== 'union') return describeInput(type)
+  if (type.kind !== 'union') return describeInput(type, isAvroJson)
   const describeBranch = (branch: AvroType): string =>
-    branch.kind === 'union' ? 'a union' : describeExpected(branch)
+    branch.kind === 'union' ? 'a union' : describeExpected(branch, isAvroJson)
   return `a value of the union [${describeList(type.branches, describeBranch)}]`
 }
 
@@ -86,14 +98,14 @@ const wrongValue = (type: AvroType, value: JsonValue, position: Position): Misma
   describe: () =>
     position.isDefault
       ? `is missing, and its default (${describeValue(value)}) is invalid`
-      : `must be ${describeExpected(type)}, but is ${describeValue(value)}`,
+      : `must be ${describeExpected(type, position.isAvroJson)}, but is ${describeValue(value)}`,
 })
 
 /** Like Confluent's serializers, writes a top-level `bytes` value without a length prefix. */
-export function encodeAvro(type: AvroType, json: string): Buffer {
+export function encodeAvro(type: AvroType, json: string, isAvroJson = false): Buffer {
   const value = parseJson(json, { depthMax: valueDepthMax + 1 })
   const writer = new AvroWriter()
-  const mismatch = writer.value(type, value, rootPosition(type, 0))
+  const mismatch = writer.value(type, value, rootPosition(type, 0, isAvroJson))
   if (mismatch === null) return writer.end()
   const { position, describe } = mismatch
   throw new SchemaError(
@@ -148,7 +160,7 @@ class AvroWriter {
   }
 
   /** Returns whether the value matched the type and was written. */
-  #scalar(type: AvroType, value: JsonValue, { isDefault, depth }: Position): boolean {
+  #scalar(type: AvroType, value: JsonValue, { isDefault, isAvroJson, depth }: Position): boolean {
     const text = value instanceof JsonNumber ? value.text : value
     if (typeof text === 'string') this.#budget.spend(text.length / charactersPerStep)
     switch (type.kind) {
@@ -180,7 +192,8 @@ class AvroWriter {
         return true
       case 'bytes':
       case 'fixed': {
-        const bytes = isDefault ? defaultBytes(value) : bytesFromJson(value, type)
+        const hasCharacters = isDefault || (isAvroJson && typeof value === 'string')
+        const bytes = hasCharacters ? bytesFromCharacters(value) : bytesFromJson(value, type)
         if (bytes === null || (type.kind === 'fixed' && bytes.length !== type.size)) return false
         if (type.kind === 'bytes' && depth > 0) this.#long(bytes.length)
         const offset = this.#reserve(bytes.length)
@@ -240,11 +253,12 @@ class AvroWriter {
    * Accepts both a plain value and Avro's JSON encoding of a union, such as `{"string": "a"}`. The
    * plain value is tried first, so that decoder output is never mistaken for the wrapped form.
    * A map or record can match the wrapped form too, so `{"@string": "a"}` precedes both.
+   * With `isAvroJson`, the wrapped form is tried first.
    */
   #union(type: UnionType, value: JsonValue, position: Position): Mismatch | null {
     const start = this.#length
-    const { parent, segment, isDefault, depth } = position
-    const inner = { parent, segment, isDefault, depth: depth + 1 }
+    const { parent, segment, isDefault, isAvroJson, depth } = position
+    const inner = { parent, segment, isDefault, isAvroJson, depth: depth + 1 }
     const attempt = (index: number, branch: AvroType, item: JsonValue): Mismatch | null => {
       this.#length = start
       this.#long(index)
@@ -252,6 +266,9 @@ class AvroWriter {
     }
     const explicit = position.isDefault ? null : unwrap(type, value, '@')
     if (explicit !== null) return attempt(...explicit)
+    const named = isAvroJson && !isDefault ? unwrap(type, value) : null
+    const namedMismatch = named && attempt(...named)
+    if (named !== null && namedMismatch === null) return null
     // The branch that took the most steps to fail is probably the intended one.
     let closest = { mismatch: wrongValue(type, value, position), steps: 0 }
     for (const [index, branch] of position.isDefault
@@ -263,6 +280,7 @@ class AvroWriter {
       const steps = this.#budget.spent - stepsBefore
       if (mismatch.position !== inner && steps > closest.steps) closest = { mismatch, steps }
     }
+    if (namedMismatch !== null) return namedMismatch
     const wrapped = position.isDefault ? null : unwrap(type, value)
     return wrapped === null ? closest.mismatch : attempt(...wrapped)
   }
@@ -308,9 +326,6 @@ class AvroWriter {
     return offset
   }
 }
-
-const defaultBytes = (value: JsonValue): Buffer | null =>
-  typeof value === 'string' && !/[\u0100-\uffff]/.test(value) ? Buffer.from(value, 'latin1') : null
 
 /** Avro's JSON encoding names the branch, as in `{"string": "a"}`. The namespace is optional. */
 function unwrap(

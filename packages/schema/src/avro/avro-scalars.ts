@@ -154,6 +154,10 @@ export function bytesFromJson(value: JsonValue, type: Scalar): Buffer | null {
   return bytes.toString('base64') === value ? bytes : null
 }
 
+/** Reads bytes as Avro's specification writes them in JSON: one character per byte. */
+export const bytesFromCharacters = (value: JsonValue): Buffer | null =>
+  typeof value === 'string' && !/[\u0100-\uffff]/.test(value) ? Buffer.from(value, 'latin1') : null
+
 /** Encodes a number as an Avro decimal. Returns null if the type cannot represent it exactly. */
 function parseDecimal(text: string, type: Scalar): Buffer | null {
   const decimal = decimalOf(type)
@@ -179,7 +183,7 @@ function parseDecimal(text: string, type: Scalar): Buffer | null {
 }
 
 /** Describes the JSON that the functions above accept for a type. */
-export function describeInput(type: AvroType): string {
+export function describeInput(type: AvroType, isAvroJson: boolean): string {
   if (type.kind === 'int' || type.kind === 'long') {
     const integer = `a ${type.kind === 'int' ? 32 : 64}-bit integer`
     if (logicalTypeOf(type) === 'date') return `a date such as "2024-10-04" or ${integer}`
@@ -190,6 +194,12 @@ export function describeInput(type: AvroType): string {
   }
   if (type.kind !== 'bytes' && type.kind !== 'fixed') return describeType(type)
   const decimal = decimalOf(type)
+  if (isAvroJson) {
+    const size = type.kind === 'fixed' ? ` of length ${type.size}` : ''
+    const text = `a string${size} with one character per byte (U+0000 to U+00FF)`
+    if (decimal === null) return text
+    return `${text} or a number with precision ${decimal.precision} and scale ${decimal.scale}`
+  }
   if (decimal !== null)
     return `a decimal with precision ${decimal.precision} and scale ${decimal.scale}`
   if (isUuid(type)) return 'a UUID'

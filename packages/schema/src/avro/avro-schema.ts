@@ -101,6 +101,10 @@ class AvroSchema implements ParsedAvro {
     return encodeAvro(this.#root, json)
   }
 
+  encodeAvroJson(json: string): Uint8Array {
+    return encodeAvro(this.#root, json, true)
+  }
+
   decode(payload: Buffer): string {
     return decodeAvro(this.#root, payload, { isFramed: true })
   }
