@@ -86,12 +86,18 @@ function takeBatch(records: readonly OutgoingRecord[], start: number, bytesMax: 
 const isTooLarge = ({ errorCode }: BatchResult): boolean =>
   errorCode === errorCodes.MESSAGE_TOO_LARGE || errorCode === errorCodes.RECORD_LIST_TOO_LARGE
 
+/** The broker has lost the sequence numbers. A retry has a new epoch, which resets them. */
+const isSequenceLost = ({ errorCode }: BatchResult): boolean =>
+  errorCode === errorCodes.OUT_OF_ORDER_SEQUENCE_NUMBER ||
+  errorCode === errorCodes.UNKNOWN_PRODUCER_ID
+
 /** Returns the error of each record of a failed batch, by its index in the batch. */
 function errorsOf(result: BatchResult): (index: number) => RecordResult['error'] {
   const { errorCode, recordErrors = [] } = result
   const error = { message: result.error ?? '', errorCode, isRetriable: false }
   const invalid = new Map(recordErrors.map(each => [each.batchIndex, each.batchIndexErrorMessage]))
-  if (invalid.size === 0) return () => ({ ...error, isRetriable: errorInfo(errorCode).retriable })
+  const isRetriable = errorInfo(errorCode).retriable || isSequenceLost(result)
+  if (invalid.size === 0) return () => ({ ...error, isRetriable })
   const message = 'The record was not stored, because another record of its batch is invalid.'
   return index =>
     invalid.has(index)

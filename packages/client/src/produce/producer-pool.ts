@@ -41,6 +41,11 @@ export interface Lease {
   /** Distinguishes the user's concurrent leases, and is below the pool's `producersMax`. */
   readonly slot: number
   /**
+   * Waits for the user's quota, or rejects with `ThrottledError`. A lease waits only once, so a
+   * caller can do this before it changes anything else.
+   */
+  awaitQuota(client: ClusterClient): Promise<void>
+  /**
    * Waits for the user's quota, and sends up to `recordsMax` records with acks=all. The results
    * have the order of the records. Rejects with `ThrottledError` or an error of the client.
    */
@@ -106,11 +111,15 @@ class UserProducers {
   async use<T>(work: (lease: Lease) => Promise<T>): Promise<T> {
     const deadlineMs = performance.now() + waitMaxMs
     const producer = this.#free.pop() ?? this.#createProducer() ?? (await this.#awaitProducer())
+    let quota: Promise<void> | undefined
+    const awaitQuota = (client: ClusterClient): Promise<void> =>
+      (quota ??= this.#awaitThrottle(client, deadlineMs))
     try {
       return await work({
         slot: producer.slot,
+        awaitQuota,
         send: async (client, topic, records) => {
-          await this.#awaitThrottle(client, deadlineMs)
+          await awaitQuota(client)
           return producer.send(client, topic, records)
         },
       })
