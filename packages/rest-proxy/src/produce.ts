@@ -1,18 +1,20 @@
 /**
- * Handles a produce request. Every record is validated and encoded before a topic is created, a
- * schema is registered or a record is sent.
+ * Handles a produce request. The quota, the partitions, the schemas and every record are checked
+ * before a topic is created, a schema is registered or a record is sent.
  */
+import type { TopicMetadata } from '@trimaran/client'
+import { ClientError } from '@trimaran/client/errors'
 import type { Lease, RecordResult } from '@trimaran/client/producer-pool'
 import { errorCodes } from '@trimaran/protocol'
 import type { RegistryClient } from '@trimaran/registry/rest-client'
-import { SchemaError } from '@trimaran/schema/format'
+import { type ParsedSchema, SchemaError } from '@trimaran/schema/format'
 import { writeFrame } from '@trimaran/schema/wire-format'
 import { codes, ProxyError } from './errors.ts'
 import { bodyBytesMax, type ProxyResponse } from './exchange.ts'
 import { decodeBase64, type Format, textOf } from './formats.ts'
 import { noPartition } from './listing.ts'
 import { type BodyRecord, type Part, type ProduceBody, readProduceBody } from './produce-body.ts'
-import type { RequestSchema, Schemas } from './schemas.ts'
+import { memoryHint, type RequestSchema, type Schemas } from './schemas.ts'
 import type { Session } from './sessions.ts'
 
 interface ProduceContext {
@@ -22,6 +24,8 @@ interface ProduceContext {
   readonly registry: RegistryClient | null
   readonly schemas: Schemas
   readonly createsTopics: boolean
+  /** Aborts when the client disconnects. */
+  readonly signal: AbortSignal
 }
 
 interface ProduceRequest {
@@ -50,7 +54,7 @@ function transform(
 
 async function resolveSchemas(
   { registry, schemas }: ProduceContext,
-  format: Format,
+  { topic, format }: ProduceRequest,
   body: ProduceBody,
 ): Promise<BySchemaPart<RequestSchema>> {
   const resolved: BySchemaPart<RequestSchema> = {}
@@ -67,7 +71,7 @@ async function resolveSchemas(
         codes.notSupported,
         `The ${format} format needs this node's schema registry. Set schema.registry.listener.`,
       )
-    resolved[part] = await schemas.resolve(registry, format, part, given)
+    resolved[part] = await schemas.resolve(registry, format, { topic, part }, given)
   }
   return resolved
 }
@@ -78,13 +82,13 @@ function encodeRecords(
   schemas: BySchemaPart<RequestSchema>,
 ): void {
   let totalBytes = 0
-  for (const part of parts)
+  for (const part of parts) {
+    const schema = schemas[part]
+    const encoder = schema && { parsed: schema.parse(), jsonBytesMax: schema.jsonBytesMax }
     transform(records, part, (json, index) => {
       const place = `records[${index}].${part}`
       const bytes =
-        format === 'binary'
-          ? decodeBase64(json)
-          : encodeWithSchema(json, part, place, schemas[part])
+        format === 'binary' ? decodeBase64(json) : encodeWithSchema(json, part, place, encoder)
       if (bytes === null)
         throw new ProxyError(
           codes.invalid,
@@ -95,36 +99,57 @@ function encodeRecords(
       const message = `The encoded records exceed ${bodyBytesMax} bytes at ${place}. Send fewer.`
       throw new ProxyError(codes.tooLarge, message)
     })
+  }
 }
 
 function encodeWithSchema(
   json: Uint8Array,
   part: Part,
   place: string,
-  schema: RequestSchema | undefined,
+  encoder: { readonly parsed: ParsedSchema; readonly jsonBytesMax: number } | undefined,
 ): Uint8Array {
-  if (schema === undefined)
+  if (encoder === undefined)
     throw new ProxyError(
       part === 'key' ? codes.noKeySchema : codes.noValueSchema,
       `${place} has no schema. Send ${part}_schema or ${part}_schema_id.`,
     )
+  const { parsed, jsonBytesMax } = encoder
+  if (json.length > jsonBytesMax)
+    throw new ProxyError(
+      codes.tooLarge,
+      `${place} exceeds this node's limit of ${jsonBytesMax} bytes of JSON for a schema format. ${memoryHint}`,
+    )
   try {
-    return schema.parsed.encode(textOf(json))
+    const text = textOf(json)
+    return parsed.encodeAvroJson?.(text) ?? parsed.encode(text)
   } catch (error) {
     if (!(error instanceof SchemaError)) throw error
     throw new ProxyError(codes.mismatch, `${place} does not match its schema: ${error.message}.`)
   }
 }
 
-/** Returns the topic's metadata, and throws unless it has every partition that is named. */
+/**
+ * Returns the topic's metadata, or null if the topic is to be created. Throws unless it has every
+ * partition that is named.
+ */
 async function findTopic(
   { session, createsTopics }: ProduceContext,
   { topic, partition }: ProduceRequest,
   records: readonly BodyRecord[],
-) {
+): Promise<TopicMetadata | null> {
   let highest = partition ?? 0
   for (const record of records) highest = Math.max(highest, (record.partition ??= partition) ?? 0)
-  const metadata = await session.topic(topic, createsTopics, highest + 1)
+  const metadata = await session.topic(topic, false, highest + 1).catch((error: unknown) => {
+    const isMissing = error instanceof ClientError && error.problem.kind === 'noTopic'
+    if (!isMissing || !createsTopics) throw error
+    // The controller chooses the partition count, so only partition 0 is certain to exist.
+    if (highest === 0) return null
+    throw new ProxyError(
+      codes.noTopic,
+      `${error.message} Create it first, because the request names partition ${highest}.`,
+    )
+  })
+  if (metadata === null) return null
   const count = metadata.partitions.length
   if (highest < count) return metadata
   if (highest === partition) throw noPartition(`Partition ${partition}`, topic, count)
@@ -160,22 +185,33 @@ function respond(results: readonly RecordResult[], ids: BySchemaPart<number>): P
   return { status, body: JSON.stringify({ ...summary, ...body }) }
 }
 
+/** A client that has given up will probably retry, so its records would be stored twice. */
+function throwIfDisconnected(signal: AbortSignal): void {
+  if (signal.aborted) throw new ProxyError(codes.malformed, 'The connection is closed.')
+}
+
 export async function produce(
   context: ProduceContext,
   request: ProduceRequest,
 ): Promise<ProxyResponse> {
+  const { producer, session, signal } = context
+  await producer.awaitQuota(session.client)
   const { format } = request
   const body = readProduceBody(request.bytes)
   const { records } = body
-  const schemas = await resolveSchemas(context, format, body)
+  // These lookups check the caller's ACLs, so they precede the costly parsing of schemas.
+  const existing = await findTopic(context, request, records)
+  const schemas = await resolveSchemas(context, request, body)
   if (format !== 'json') encodeRecords(records, format, schemas)
-  const topic = await findTopic(context, request, records)
+  throwIfDisconnected(signal)
+  const topic = existing ?? (await session.topic(request.topic, true, 1))
   const ids: BySchemaPart<number> = {}
   for (const part of parts) {
     const schema = schemas[part]
     if (schema === undefined) continue
-    const id = (ids[part] = await schema.register(request.topic))
+    const id = (ids[part] = await schema.register())
     transform(records, part, payload => writeFrame(id, payload))
   }
-  return respond(await context.producer.send(context.session.client, topic, records), ids)
+  throwIfDisconnected(signal)
+  return respond(await producer.send(session.client, topic, records), ids)
 }

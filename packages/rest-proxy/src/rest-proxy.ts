@@ -25,6 +25,8 @@ interface ProxyOptions {
   readonly registryFor: (caller: Caller) => RegistryTransport | null
   /** `auto.create.topics.enable`. Without it, a missing topic is reported without a delay. */
   readonly createsTopics: boolean
+  /** The proxy's share of the node's memory, which limits schemas and their records. */
+  readonly budgetBytes: number
 }
 
 interface Route {
@@ -99,20 +101,24 @@ function failureResponse(error: unknown): ProxyResponse {
 export class RestProxy {
   readonly #options: ProxyOptions
   readonly #producers = new ProducerPool(producersPerUserMax)
-  readonly #schemas = new Schemas()
+  readonly #schemas: Schemas
   readonly #sessions: Sessions
 
   constructor(options: ProxyOptions) {
     this.#options = options
+    this.#schemas = new Schemas(options.budgetBytes)
     this.#sessions = new Sessions(options.clientOptionsFor)
   }
 
-  /** Rejects only because of a bug. */
-  handle(request: ProxyRequest): Promise<ProxyResponse> {
-    return this.#route(request).catch(failureResponse)
+  /** Rejects only because of a bug. Once `signal` aborts, a waiting request is not produced. */
+  handle(request: ProxyRequest, signal: AbortSignal): Promise<ProxyResponse> {
+    return this.#route(request, signal).catch(failureResponse)
   }
 
-  async #route({ caller, method, url, contentType, body }: ProxyRequest): Promise<ProxyResponse> {
+  async #route(
+    { caller, method, url, contentType, body }: ProxyRequest,
+    signal: AbortSignal,
+  ): Promise<ProxyResponse> {
     const { get, target } = findRoute(url)
     if (method === 'GET' || method === 'HEAD') {
       const result = await this.#sessions.use(caller, 'listing', ({ client }) => get(client))
@@ -127,10 +133,11 @@ export class RestProxy {
     const { registryFor, createsTopics } = this.#options
     const transport = registryFor(caller)
     const registry = transport && new RegistryClient(transport)
+    const schemas = this.#schemas
     // A request is parsed only once it has a producer, so a waiting one holds just its body.
     return this.#producers.use(caller.principal, producer =>
       this.#sessions.use(caller, producer.slot, session =>
-        produce({ producer, session, registry, schemas: this.#schemas, createsTopics }, request),
+        produce({ producer, session, registry, schemas, createsTopics, signal }, request),
       ),
     )
   }

@@ -64,8 +64,9 @@ export class Sessions {
     }
   }
 
+  /** With `delegatesThrottling`, the producer pool applies the throttles of Produce responses. */
   #open(caller: Caller, delegatesThrottling: boolean): Session {
-    const options = { clientId: 'trimaran-rest-proxy', retryTimeoutMs, delegatesThrottling }
+    const options = { retryTimeoutMs, delegatesThrottling }
     return new Session(new ClusterClient({ ...this.#optionsFor(caller), ...options }))
   }
 

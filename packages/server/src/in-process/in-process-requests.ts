@@ -25,6 +25,7 @@ import {
   type ClientResponse,
   closedResponse,
 } from '@trimaran/transport/rpc/client-request'
+import { isProxyRequest } from './proxy-client-id.ts'
 import { isWithinRegistryScope } from './registry-scope.ts'
 
 /**
@@ -50,6 +51,12 @@ const requestTimeoutMs = 40_000
  */
 const relayedMax = 256
 const relayedBytesMax = 16 << 20
+
+/**
+ * The part of each limit that a request may fill. The REST proxies of all nodes together leave a
+ * quarter for the console and the registry, and retry the requests that are rejected.
+ */
+const shareOf = ({ frame }: ClientRequest): number => (isProxyRequest(frame) ? 0.75 : 1)
 
 /** The only operations allowed for the console's background polling. */
 const pollerPermissions: PermissionCeiling = new Set(['describe', 'describeConfigs'])
@@ -145,7 +152,8 @@ export class InProcessRequests {
   ): Promise<ClientResponse> {
     const { length } = request.frame
     const waiting = this.#relayed.get(to) ?? { count: 0, sizeBytes: 0 }
-    if (waiting.count >= relayedMax || waiting.sizeBytes + length > relayedBytesMax)
+    const share = shareOf(request)
+    if (waiting.count >= relayedMax * share || waiting.sizeBytes + length > relayedBytesMax * share)
       return closedResponse(`node ${to} has not responded to the last ${waiting.count} requests`)
     this.#relayed.set(to, waiting)
     waiting.count += 1
@@ -206,8 +214,9 @@ export class InProcessRequests {
   #rejectionReason(request: ClientRequest): string | null {
     const { listenerName, principal, isObserver, registryTopic, frame } = request
     const { listeners, securityProtocols } = this.#config
-    if (this.#open.size >= requestsMax)
-      return `too many concurrent console, registry and proxy requests (the limit is ${requestsMax})`
+    const countMax = requestsMax * shareOf(request)
+    if (this.#open.size >= countMax)
+      return `too many concurrent console, registry and proxy requests (the limit is ${countMax})`
     if (delegationTokenApiKeys.has(((frame[0] ?? 0) << 8) | (frame[1] ?? 0)))
       return 'delegation token requests are not allowed from the console'
     if (registryTopic !== null && !isWithinRegistryScope(frame, registryTopic, this.#image()))

@@ -17,7 +17,12 @@ export interface WorkerData {
 export type Call = { readonly kind: 'request'; readonly request: ProxyRequest } | LoginCall
 export type Result = ProxyResponse | LoginResult
 
-export type ToWorker = (Call & { readonly id: number }) | Ping
+/** The client of a call has disconnected. */
+interface Cancel {
+  readonly kind: 'cancel'
+}
+
+export type ToWorker = ((Call | Cancel) & { readonly id: number }) | Ping
 
 export type Notification =
   | DialMessage

@@ -14,7 +14,7 @@ import { formatAddress, serveConnection } from '../in-process/connections.ts'
 import { workerResourceLimits } from '../in-process/worker-memory.ts'
 import type { Notification, Result, WorkerData } from './messages.ts'
 
-/** The worker's heap limit. Encoding the largest body with a schema can take 300 MB. */
+/** A safeguard at twice the largest share. The limits on requests keep the worker far below it. */
 const heapMbMax = 512
 /** Keeps a request that crashes the worker from causing a tight restart loop. */
 const restartBackoffMs = 1000
@@ -27,6 +27,7 @@ const bodyLimit = {
   ),
 }
 const compressed = errorResponse(415, 'Compressed bodies are not supported. Omit Content-Encoding.')
+const disconnected = errorResponse(400, 'The connection is closed.')
 
 function createWorker({ config, host, policy, logEvent }: ServiceContext) {
   // Requests count as the authenticating listener's, so each broker checks that the user exists.
@@ -106,7 +107,7 @@ export class ProxyHandler {
   handle(request: IncomingMessage, response: ServerResponse): Promise<HttpResponse> {
     return this.#guard.admit(request, response, (principal, address) => {
       this.#context.connections.touch(request.socket, response)
-      return this.#forward(request, { principal, address })
+      return this.#forward(request, response, { principal, address })
     })
   }
 
@@ -114,7 +115,11 @@ export class ProxyHandler {
     return this.#worker.close()
   }
 
-  async #forward(request: IncomingMessage, caller: Caller): Promise<HttpResponse> {
+  async #forward(
+    request: IncomingMessage,
+    response: ServerResponse,
+    caller: Caller,
+  ): Promise<HttpResponse> {
     const { method = 'GET', url = '/', headers } = request
     if (!/^(?:identity)?$/i.test(headers['content-encoding'] ?? '')) return compressed
     const declaredBytes = Number(headers['content-length'] ?? 0)
@@ -128,13 +133,19 @@ export class ProxyHandler {
     }
     // Reserving the whole body first lets some large requests finish, instead of all failing late.
     if (!reserveUpTo(declaredBytes)) return overloaded
+    const closed = new AbortController()
+    const abort = (): void => closed.abort()
+    response.once('close', abort)
     try {
       const body = await this.#readBody(request, bytes => reserveUpTo((receivedBytes += bytes)))
       if (!(body instanceof Uint8Array)) return body
+      if (request.socket.destroyed) return disconnected
       const contentType = headers['content-type'] ?? ''
       const call = { kind: 'request', request: { caller, method, url, contentType, body } }
-      return (await this.#worker.call(call, { transferred: [body] })) as ProxyResponse
+      const options = { transferred: [body], signal: closed.signal }
+      return (await this.#worker.call(call, options)) as ProxyResponse
     } finally {
+      response.off('close', abort)
       this.#budget.release(caller.principal, reservedBytes)
     }
   }

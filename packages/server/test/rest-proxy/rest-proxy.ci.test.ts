@@ -24,7 +24,17 @@ import {
 
 vi.setConfig({ testTimeout: 60_000 })
 const mechanism = 'SCRAM-SHA-256'
-const users = ['admin', 'writer', 'viewer', 'local', 'greedy', 'rotated', 'deleted']
+const users = [
+  'admin',
+  'writer',
+  'viewer',
+  'local',
+  'greedy',
+  'rotated',
+  'deleted',
+  'busy',
+  'hasty',
+]
 const settings = {
   ...authorizer,
   ...withProtocol('SASL_PLAINTEXT'),
@@ -35,9 +45,10 @@ const settings = {
     .map(user => `${mechanism}=[name=${user},password=secret]`)
     .join(';'),
   'initial.acls': [
-    ...['writer', 'greedy', 'rotated', 'deleted'].map(
+    ...['writer', 'greedy', 'rotated', 'deleted', 'hasty'].map(
       user => `ALLOW User:${user} WRITE Topic:open`,
     ),
+    'ALLOW User:greedy ALL Topic:unborn',
     'ALLOW User:viewer DESCRIBE Topic:open',
     'ALLOW User:viewer WRITE Topic:other',
   ].join(';'),
@@ -61,6 +72,8 @@ async function createTopic(name: string, numPartitions = 1, values = {}) {
   await admin.request(apis.createTopics, { topics, timeoutMs: 10_000, validateOnly: false })
   await Promise.all(hosts.map(({ node }) => node.whenImage(image => image.topicsByName.has(name))))
 }
+// The brokers have this quota once they have the topic.
+await alterQuotas(admin, { user: 'hasty' }, [['producer_byte_rate', 10_000]])
 await createTopic('open', 2)
 
 /** Sends a GET request, or with a body, a POST request. */
@@ -168,6 +181,67 @@ describe('producing', () => {
     expect((await post(`"value_schema_id":${id}`)).json.value_schema_id).toBe(id)
     const expected = id.toString(16).padStart(10, '0') + payload
     expect(await storedValues(format, 0, 'hex')).toEqual([expected, expected])
+  })
+
+  // The expected bytes follow from the JSON and binary encodings in Avro's specification.
+  test("Avro values have Avro's JSON encoding", async () => {
+    const decimal = { type: 'bytes', logicalType: 'decimal', precision: 9, scale: 2 }
+    const uuid = { type: 'fixed', name: 'U', size: 16, logicalType: 'uuid' }
+    const cases = [
+      ['bytes', 'test', '0874657374'],
+      ['bytes', '\u00ff', '02ff'],
+      [{ type: 'fixed', name: 'F', size: 2 }, '\u0000\u00fe', '00fe'],
+      [decimal, '12', '043132'],
+      [decimal, 12.34, '0404d2'],
+      [uuid, 'a'.repeat(16), '61'.repeat(16)],
+      [{ type: 'long', logicalType: 'timestamp-millis' }, 1, '02'],
+      [['null', 'bytes'], { bytes: 'test' }, '020874657374'],
+      [['string', { type: 'map', values: 'string' }], { string: 'a' }, '000261'],
+    ]
+    const fields = cases.map(([type], at) => ({ name: `f${at}`, type }))
+    const value = Object.fromEntries(cases.map(([, json], at) => [`f${at}`, json]))
+    const schema = { value_schema: JSON.stringify({ type: 'record', name: 'R', fields }) }
+    const post = (own = {}) =>
+      send('/topics/encoded', { ...schema, ...values({ ...value, ...own }) }, { format: 'avro' })
+    expect((await post()).status).toBe(200)
+    const [hex] = await storedValues('encoded', 0, 'hex')
+    expect(hex.slice(10)).toBe(cases.map(each => each[2]).join(''))
+    expect((await post({ f0: '\u0100' })).json.message).toContain('one character per byte')
+  })
+
+  test('a rejected request creates no topic and registers no schema', async () => {
+    const avro = { format: 'avro' }
+    expect(await codeOf('/topics/absent/partitions/99', values(1))).toBe(40_401)
+    await call(hosts[0], 'POST /subjects/absent-value/versions', {
+      auth: 'admin:secret',
+      body: { schema: '"string"' },
+    })
+    const body = { key_schema: '"int"', value_schema: '"int"', records: [{ key: 1, value: 1 }] }
+    expect((await send('/topics/absent', body, avro)).json).toEqual({
+      error_code: 42_205,
+      message: expect.stringMatching(/value_schema.*incompatible/),
+    })
+    const subjects = await call(hosts[0], 'GET /subjects', { auth: 'admin:secret' })
+    expect(subjects.json).not.toContain('absent-key')
+    expect(await codeOf('/topics/absent')).toBe(40_401)
+  })
+
+  test("schemas and their records are limited by the proxy's share of the memory", async () => {
+    const post = (schema: object, value: unknown, host, user = 'admin') =>
+      send('/topics/limited', { ...schema, ...values(value) }, { format: 'avro', host, user })
+    await createTopic('limited')
+    const long = { value_schema: JSON.stringify({ type: 'string', doc: 'x'.repeat(30_000) }) }
+    const short = { value_schema: '"string"' }
+    const { value_schema_id: id } = (await post(long, 'a', hosts[0])).json
+    for (const schema of [long, { value_schema_id: id }])
+      expect((await post(schema, 'a', hosts[1])).code).toBe(413)
+    expect((await post(short, 'x'.repeat(100_000), hosts[0])).code).toBe(200)
+    expect((await post(short, 'x'.repeat(100_000), hosts[1])).json).toEqual({
+      error_code: 413,
+      message: expect.stringMatching(/records\[0\]\.value.*memory\.limit\.bytes/),
+    })
+    // The ACLs are checked before the schema is parsed.
+    expect((await post({ value_schema: '{' }, 'a', hosts[0], 'writer')).code).toBe(40_301)
   })
 
   test('a record that is too large fails alone, and a request with no success is an error', async () => {
@@ -278,6 +352,30 @@ describe('access', () => {
     await expect.poll(async () => (await post()).status, eventually).toBe(429)
     expect(Number((await post()).headers['retry-after'])).toBeGreaterThan(100)
     expect(await produceAs('writer')).toBe(200)
+    expect(await codeOf('/topics/unborn', values(1), { user: 'greedy' })).toBe(42_901)
+    expect(await codeOf('/topics/unborn')).toBe(40_401)
+  })
+
+  test('a request quota delays requests that never produce', async () => {
+    await alterQuotas(admin, { user: 'busy' }, [['request_percentage', 0.0001]])
+    const durationMs = async () => {
+      const startMs = performance.now()
+      expect(await produceAs('busy')).toBe(40_301)
+      return performance.now() - startMs
+    }
+    await durationMs()
+    await expect.poll(durationMs, { timeout: 5000 }).toBeGreaterThan(500)
+  })
+
+  test('a waiting request is dropped when its client disconnects', async () => {
+    const path = '/topics/open/partitions/1'
+    const post = (value: string, own = {}) => send(path, values(value), { user: 'hasty', ...own })
+    // This exceeds the quota's window of 10 s by 2 s, for which the next requests wait.
+    await post('x'.repeat(120_000))
+    await expect(post('abandoned', { signal: AbortSignal.timeout(300) })).rejects.toThrow('aborted')
+    expect((await post('retried')).status).toBe(200)
+    expect((await post('last')).status).toBe(200)
+    expect(await storedValues('open', 1)).not.toContain('"abandoned"')
   })
 
   test('a client certificate gives the principal, and schemas need a registry', async () => {
