@@ -46,7 +46,7 @@ test.for([
   ['POST /subjects/a%0A/versions', 42208, /control characters/],
   ['POST /subjects/:.test:a/versions', 42208, /contexts are not supported/],
   ['GET /schemas/ids/1?subject=:.test:a', 42208, /contexts are not supported/],
-  ['POST /topics/orders', 404, /REST Proxy/],
+  ['POST /topics/orders', 404, /REST Proxy.*rest\.proxy\.listener/],
 ])('%s has an error body with code %i (karapace#1273)', async ([line, code, message]) => {
   expect(await memoryRegistry([stored('a', 1, 1)]).call(line)).toEqual(failure(code, message))
 })

@@ -19,18 +19,15 @@ const patterns = Object.entries(routes).map(([signature, route]) => {
   return { method, parts, route }
 })
 
-const restProxy = 'the Kafka REST Proxy API'
+/** The first path segments of the REST proxy's routes. */
+const restProxyResources = new Set(['brokers', 'consumers', 'topics', 'v3'])
 /** The Confluent features that this registry lacks, by the first segment of their path. */
 const unsupportedFeatures = new Map([
   ['associations', 'associations'],
-  ['brokers', restProxy],
   ['catalog', 'the stream catalog'],
-  ['consumers', restProxy],
   ['contexts', 'contexts'],
   ['dek-registry', 'encryption keys'],
   ['exporters', 'exporters'],
-  ['topics', restProxy],
-  ['v3', restProxy],
 ])
 
 function matchPath(
@@ -58,6 +55,11 @@ function findRoute(request: RegistryRequest): { route: Route; input: RequestInpu
     if (method === requestMethod) return { route, input: new RequestInput(request, parameters) }
     allowed.push(method)
   }
+  if (restProxyResources.has(segments[0] ?? ''))
+    throw new RegistryError(
+      'routeNotFound',
+      'This port serves the schema registry. The REST Proxy API has its own port, which rest.proxy.listener sets.',
+    )
   const feature = unsupportedFeatures.get(segments[0] ?? '')
   const path = `/${segments.join('/')}`
   if (feature !== undefined)
