@@ -1,6 +1,7 @@
 import { loadConfig } from '@trimaran/config/server-config'
 import { expect, test } from 'vitest'
 import { extractRedpandaArguments, translateRedpanda } from '../src/image/redpanda.ts'
+import { loadContainerConfig } from '../src/image/start.ts'
 
 /** Any directory without Redpanda's files. */
 const root = import.meta.dirname
@@ -41,20 +42,54 @@ test('redpanda start sets listeners and broker settings, and warns about other o
 
 const proxyApi = '--set pandaproxy.pandaproxy_api'
 test.each([
-  ['', {}, undefined],
+  ['', {}, null],
   [
     '--pandaproxy-addr a://:8082,b://127.0.0.1:18082',
     {},
     'http://0.0.0.0:8082,http://127.0.0.1:18082',
   ],
+  ['--pandaproxy-addr a://0.0.0.0:8082,b://localhost:8082', {}, 'http://0.0.0.0:8082'],
+  ['--pandaproxy-addr a://broker:8082,b://[::]:8082,c://:8082', {}, 'http://[::]:8082'],
+  ['--pandaproxy-addr a://localhost:8082,b://127.0.0.1:8082', {}, 'http://localhost:8082'],
+  ['--pandaproxy-addr 8083', {}, 'http://0.0.0.0:8083'],
   ['', { REDPANDA_PANDAPROXY_ADDRESS: 'broker' }, 'http://broker:8082'],
   [`${proxyApi}[0].address=::1 ${proxyApi}[0].port=1`, {}, 'http://[::1]:1'],
   [`${proxyApi}=[{address: a, port: 1}, {"port":2,"address":"b"}]`, {}, 'http://a:1,http://b:2'],
   [`${proxyApi}[0].port=1 --pandaproxy-addr :2`, {}, 'http://0.0.0.0:2'],
 ])('redpanda start %s with %j serves the REST proxy at %s', (options, environment, urls) => {
-  const command = translate(options, environment)
-  expect(loadConfig(command).properties.get('rest.proxy.listener')).toBe(urls)
-  expect(command.notices).toEqual([])
+  expect(translate(options, environment)).toMatchObject({ proxyUrls: urls, notices: [] })
+})
+
+const loadContainer = async (options: string, environment = {}) => {
+  const command = { configFile: null, overrides: {}, addScram: [], redpanda: translate(options) }
+  const variables = {
+    KAFKA_SCHEMA_REGISTRY_LISTENER: '',
+    KAFKA_SASL_ENABLED_MECHANISMS: 'SCRAM-SHA-256',
+    ...environment,
+  }
+  return (await loadContainerConfig(command, variables)).config
+}
+const secured = '--kafka-addr SASL_SSL://0.0.0.0:9092 --pandaproxy-addr 127.0.0.1:0'
+
+test.each([
+  [`${proxyApi}[0].name=x`, 'pandaproxy_api[0].name'],
+  ['--pandaproxy-addr http://0.0.0.0:8082/', 'takes [NAME://]HOST[:PORT]'],
+  ['--pandaproxy-addr :99999', '99999'],
+  ['--pandaproxy-addr :9092', 'port 9092 is assigned to another listener'],
+  [secured, 'a Kafka listener uses TLS'],
+])('redpanda start %s starts without the REST proxy, and warns', async (options, reason) => {
+  const { proxyListener, notices } = await loadContainer(options)
+  expect(proxyListener).toBeNull()
+  expect(JSON.stringify(notices)).toContain(reason)
+})
+
+test('the proxy option applies unless KAFKA_REST_PROXY_LISTENER is set', async () => {
+  const listenerOf = async (...args) => (await loadContainer(...args)).proxyListener
+  const option = '--pandaproxy-addr 127.0.0.1:0'
+  expect(await listenerOf(option)).toMatchObject({ host: '127.0.0.1', hasTls: false })
+  expect(await listenerOf(option, { KAFKA_REST_PROXY_LISTENER: '' })).toBeNull()
+  const https = { KAFKA_REST_PROXY_LISTENER: 'https://:8443' }
+  expect(await listenerOf(secured, https)).toMatchObject({ port: 8443, hasTls: true })
 })
 
 test('a proxy listener with authentication does not become an open one', () => {

@@ -3,6 +3,7 @@
  * prevent startup nor be more exposed than the Kafka listeners.
  */
 import { isWildcardHost } from '@trimaran/common'
+import { serviceAddresses } from '@trimaran/config/http-services'
 import type { ServerConfig } from '@trimaran/config/server-config'
 import { probePort } from '@trimaran/local-cluster/processes/processes'
 
@@ -28,13 +29,24 @@ export async function withDefaultRegistry(
 }
 
 async function reasonToDisable(
-  { listeners, nodeListener, httpListener, securityProtocols }: ServerConfig,
+  config: ServerConfig,
   host: string,
   port: number,
 ): Promise<string | null> {
+  const { listeners, securityProtocols } = config
   if (listeners.some(({ name }) => (securityProtocols.get(name) ?? 'PLAINTEXT') !== 'PLAINTEXT'))
     return 'a Kafka listener uses TLS or SASL'
-  if ([...listeners, nodeListener, httpListener].some(address => address?.port === port))
+  return reasonNotToBind(config, host, port)
+}
+
+/** Returns null if the node can also listen on this address. */
+export async function reasonNotToBind(
+  { listeners, nodeListener, httpListener, registryListener, proxyListener }: ServerConfig,
+  host: string,
+  port: number,
+): Promise<string | null> {
+  const services = [registryListener, proxyListener].flatMap(serviceAddresses)
+  if ([...listeners, nodeListener, httpListener, ...services].some(each => each?.port === port))
     return `port ${port} is assigned to another listener`
   // The node binds a wildcard on both IPv4 and IPv6, as Node.js does for an empty host.
   const bindError = await probePort(port, isWildcardHost(host) ? '' : host)

@@ -16,6 +16,8 @@ export interface TranslatedCommand {
   readonly defaults: Readonly<Record<string, string>>
   /** The schema registry's port, if no option configures its listeners. */
   readonly defaultRegistryPort: number | null
+  /** The `rest.proxy.listener` that the options ask for. It applies only if it can be served. */
+  readonly proxyUrls: string | null
   readonly notices: readonly ConfigNotice[]
 }
 
@@ -132,8 +134,11 @@ function parseAddresses(
     .split(/[, ]/)
     .filter(item => item !== '')
     .map(item => {
+      // A number alone is a port.
       const [, name = 'PLAINTEXT', host, port = defaultPort] =
-        /^(?:([\w-]+):\/\/)?(\[[\da-f:.]+\]|[\w.-]*)(?::(\d+))?$/i.exec(item) ?? []
+        /^(?:([\w-]+):\/\/)?(\[[\da-f:.]+\]|[\w.-]*)(?::(\d+))?$/i.exec(
+          item.replace(/^(?=\d+$)|(?<=:\/\/)(?=\d+$)/, ':'),
+        ) ?? []
       if (host === undefined)
         throw new UsageError(
           `redpanda start: ${option} takes [NAME://]HOST[:PORT], not ${JSON.stringify(item)}`,
@@ -142,8 +147,19 @@ function parseAddresses(
     })
 }
 
-const formatUrls = (addresses: readonly Address[]): string =>
-  [...new Set(addresses.map(({ host, port }) => `http://${host || '0.0.0.0'}:${port}`))].join(',')
+/** Omits each address that another one covers, because their binds would overlap. */
+function formatUrls(addresses: readonly Address[]): string {
+  const isWildcard = ({ host }: Address): boolean => isWildcardHost(host.replace('[::]', '::'))
+  const keyOf = ({ host, port }: Address): string =>
+    `${host === 'localhost' ? '127.0.0.1' : host}:${port}`
+  const coverOf = (address: Address): Address | undefined =>
+    addresses.find(other => other.port === address.port && isWildcard(other)) ??
+    addresses.find(other => keyOf(other) === keyOf(address))
+  return addresses
+    .filter(address => coverOf(address) === address)
+    .map(({ host, port }) => `http://${host || '0.0.0.0'}:${port}`)
+    .join(',')
+}
 
 function translateAddresses(
   options: readonly Option[],
@@ -209,24 +225,37 @@ function proxyPropertyOptions(options: readonly Option[]): Option[] {
         for (const [, key = '', text = ''] of object.matchAll(/(\w+)["']? *: *["']?([^"', }]+)/g))
           set(Number(first) + index, key, text)
   }
-  return [...listeners.values()].map(({ address = '', port = proxyPort }) => [
+  // A name alone does not ask for an open port.
+  const addressed = [...listeners.values()].filter(each => 'address' in each || 'port' in each)
+  return addressed.map(({ address = '', port = proxyPort }) => [
     '--pandaproxy-addr',
     `${isIPv6(address) ? `[${address}]` : address}:${port}`,
   ])
 }
 
+export const proxyDisabledNotice = (reason: string): ConfigNotice => ({
+  level: 'warn',
+  message: 'the REST proxy is disabled',
+  fields: { reason, hint: 'to enable it, set KAFKA_REST_PROXY_LISTENER' },
+})
+
 /** Redpanda serves its proxy by default, but a port that accepts records needs consent here. */
 function translateProxy(
   options: readonly Option[],
   environment: EnvironmentVariables,
-): TranslatedCommand['overrides'] {
-  const given = parseAddresses('--pandaproxy-addr', options, environment)
-  const urls = formatUrls(
-    given.length > 0
-      ? given
-      : parseAddresses('--pandaproxy-addr', proxyPropertyOptions(options), {}),
-  )
-  return urls === '' ? {} : { 'rest.proxy.listener': urls }
+): { readonly urls: string | null; readonly notices: readonly ConfigNotice[] } {
+  try {
+    const given = parseAddresses('--pandaproxy-addr', options, environment)
+    const urls = formatUrls(
+      given.length > 0
+        ? given
+        : parseAddresses('--pandaproxy-addr', proxyPropertyOptions(options), {}),
+    )
+    return { urls: urls || null, notices: [] }
+  } catch (error) {
+    if (!(error instanceof UsageError)) throw error
+    return { urls: null, notices: [proxyDisabledNotice(error.message)] }
+  }
 }
 
 /**
@@ -273,6 +302,7 @@ export function translateRedpanda(
   const ignored = others.filter(option => proxyPropertyOptions([option]).length === 0)
   const { overrides, defaults } = translateAddresses(options, environment)
   const registry = translateRegistry(options, environment)
+  const proxy = translateProxy(options, environment)
   const mapped = options.flatMap(([name, value]) => {
     const key = kafkaKeys.get(name)
     return key === undefined ? [] : [[key, value] as const]
@@ -289,11 +319,11 @@ export function translateRedpanda(
     overrides: {
       ...overrides,
       ...registry.overrides,
-      ...translateProxy(options, environment),
       ...Object.fromEntries(mapped),
     },
     defaults,
     defaultRegistryPort: registry.defaultRegistryPort,
-    notices: ignored.length === 0 ? [] : [notice],
+    proxyUrls: proxy.urls,
+    notices: [...(ignored.length === 0 ? [] : [notice]), ...proxy.notices],
   }
 }

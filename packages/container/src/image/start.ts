@@ -22,6 +22,7 @@ import {
   hasRedpandaSettings,
   rejectRedpandaData,
   type TranslatedCommand,
+  proxyDisabledNotice,
   translateRedpanda,
 } from './redpanda.ts'
 
@@ -157,7 +158,9 @@ export async function loadContainerConfig(
   environment: EnvironmentVariables,
 ): Promise<ContainerConfig> {
   const { configFile, overrides, addScram, redpanda } = withImpliedArguments(command, environment)
-  const { defaults, defaultRegistryPort = null, notices = [] } = redpanda ?? {}
+  const { defaultRegistryPort = null, proxyUrls = null } = redpanda ?? {}
+  const defaults = { ...redpanda?.defaults }
+  const notices = [...(redpanda?.notices ?? [])]
   const [{ loadConfig }, { parseServerProperties }, { readConfigFile }] = await Promise.all([
     import('@trimaran/config/server-config'),
     import('@trimaran/config/properties-file'),
@@ -184,6 +187,14 @@ export async function loadContainerConfig(
         : { file, overrides }),
     })
   let config = load()
+  if (proxyUrls !== null && !config.properties.has('rest.proxy.listener')) {
+    const { reasonToDisableProxy } = await import('./redpanda-proxy.ts')
+    const reason = await reasonToDisableProxy(config, proxyUrls)
+    if (reason === null) {
+      defaults['rest.proxy.listener'] = proxyUrls
+      config = load()
+    } else notices.push(proxyDisabledNotice(reason))
+  }
   if (defaultRegistryPort !== null) {
     const { withDefaultRegistry } = await import('./default-registry.ts')
     config = await withDefaultRegistry(config, defaultRegistryPort, load)
