@@ -230,7 +230,7 @@ describe('producing', () => {
     const post = (schema: object, value: unknown, host, user = 'admin') =>
       send('/topics/limited', { ...schema, ...values(value) }, { format: 'avro', host, user })
     await createTopic('limited')
-    const long = { value_schema: JSON.stringify({ type: 'string', doc: 'x'.repeat(30_000) }) }
+    const long = { value_schema: JSON.stringify({ type: 'string', note: 'x'.repeat(30_000) }) }
     const short = { value_schema: '"string"' }
     const { value_schema_id: id } = (await post(long, 'a', hosts[0])).json
     for (const schema of [long, { value_schema_id: id }])
