@@ -187,7 +187,11 @@ function respond(results: readonly RecordResult[], ids: BySchemaPart<number>): P
 
 /** A client that has given up will probably retry, so its records would be stored twice. */
 function throwIfDisconnected(signal: AbortSignal): void {
-  if (signal.aborted) throw new ProxyError(codes.malformed, 'The connection is closed.')
+  if (signal.aborted)
+    throw new ProxyError(
+      codes.retriable,
+      'No record was sent, because the client closed the connection.',
+    )
 }
 
 export async function produce(

@@ -18,6 +18,11 @@ import type { Notification, Result, WorkerData } from './messages.ts'
 const heapMbMax = 512
 /** Keeps a request that crashes the worker from causing a tight restart loop. */
 const restartBackoffMs = 1000
+/**
+ * A disconnect looks like a half-close, which some clients do right after their request. Only a
+ * later one means that the client has given up.
+ */
+const halfCloseGraceMs = 500
 
 const bodyLimit = {
   bytesMax: bodyBytesMax,
@@ -135,16 +140,25 @@ export class ProxyHandler {
     if (!reserveUpTo(declaredBytes)) return overloaded
     const closed = new AbortController()
     const abort = (): void => closed.abort()
+    let receivedMs = Infinity
+    const onEnd = (): void => {
+      if (performance.now() - receivedMs > halfCloseGraceMs) abort()
+    }
+    // A pipelined response has no socket yet, which keeps the number of listeners small.
+    const { socket } = response
+    socket?.once('end', onEnd)
     response.once('close', abort)
     try {
       const body = await this.#readBody(request, bytes => reserveUpTo((receivedBytes += bytes)))
       if (!(body instanceof Uint8Array)) return body
       if (request.socket.destroyed) return disconnected
+      receivedMs = performance.now()
       const contentType = headers['content-type'] ?? ''
       const call = { kind: 'request', request: { caller, method, url, contentType, body } }
       const options = { transferred: [body], signal: closed.signal }
       return (await this.#worker.call(call, options)) as ProxyResponse
     } finally {
+      socket?.off('end', onEnd)
       response.off('close', abort)
       this.#budget.release(caller.principal, reservedBytes)
     }

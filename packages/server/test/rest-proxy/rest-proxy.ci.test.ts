@@ -370,9 +370,11 @@ describe('access', () => {
   test('a waiting request is dropped when its client disconnects', async () => {
     const path = '/topics/open/partitions/1'
     const post = (value: string, own = {}) => send(path, values(value), { user: 'hasty', ...own })
-    // This exceeds the quota's window of 10 s by 2 s, for which the next requests wait.
-    await post('x'.repeat(120_000))
-    await expect(post('abandoned', { signal: AbortSignal.timeout(300) })).rejects.toThrow('aborted')
+    // This exceeds the quota's window of 10 s by 3 s, for which the next requests wait.
+    await post('x'.repeat(130_000))
+    await expect(post('abandoned', { signal: AbortSignal.timeout(1500) })).rejects.toThrow(
+      'aborted',
+    )
     expect((await post('retried')).status).toBe(200)
     expect((await post('last')).status).toBe(200)
     expect(await storedValues('open', 1)).not.toContain('"abandoned"')
