@@ -64,7 +64,7 @@ export interface ClientOptions {
   readonly queryTimeoutMs?: number
   /** The default timeout for all other requests, such as Fetch. */
   readonly requestTimeoutMs?: number
-  /** The caller applies the throttle times of responses, so connections do not pause. */
+  /** The caller applies the throttle times of Produce responses, instead of the connections. */
   readonly delegatesThrottling?: boolean
   /**
    * Called at most once, with the API name of the first request that gets no response within three

@@ -101,6 +101,8 @@ export interface ParsedSchema {
    * with the index of `messageName`, which defaults to the first message.
    */
   encode(json: string, messageName?: string): Uint8Array
+  /** Like `encode`, but reads the JSON encoding of Avro's specification. Only Avro has it. */
+  encodeAvroJson?(json: string): Uint8Array
   /** Throws unless `encode` accepts this message name. Only Protobuf has messages. */
   requireMessage?(name: string): void
   /** The inverse of `encode`. `warn` receives a clause if the record has another reading. */

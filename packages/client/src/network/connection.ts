@@ -29,7 +29,7 @@ export interface ConnectOptions {
   readonly connectTimeoutMs?: number
   /** The default request timeout. Time spent throttled by the broker does not count. */
   readonly requestTimeoutMs?: number
-  /** The caller applies the throttle times of responses, so the connection does not pause. */
+  /** The caller applies the throttle times of Produce responses, instead of the connection. */
   readonly delegatesThrottling?: boolean | undefined
 }
 
@@ -173,7 +173,7 @@ export class KafkaConnection {
       const settle = (frame: Buffer): void => {
         try {
           const response = decodeResponseFrame(definition, version, frame)
-          if (this.#options.delegatesThrottling !== true)
+          if (this.#options.delegatesThrottling !== true || definition.key !== apis.produce.key)
             this.#channel.throttle((response as { throttleTimeMs?: number }).throttleTimeMs ?? 0)
           resolve(response)
         } catch (error) {
