@@ -1,4 +1,7 @@
-/** Finds ACLs that a cluster would store, but that cannot match what they appear to name. */
+/**
+ * Finds ACLs, user names and quota entities that a cluster would store, but that cannot match what
+ * they appear to name.
+ */
 import { type Acl, patternTypes, resourceTypes } from './acls.ts'
 
 /** Describes how a rule was written, so that the advice uses the same syntax. */
@@ -17,6 +20,34 @@ type Rule = Pick<Acl, 'principal' | 'host' | 'resourceType' | 'resourceName' | '
 
 const unexpandedVariable = 'the name contains an unexpanded variable'
 
+/** Characters that text copied from a web page or a document often contains. */
+const invisible = /[\u00ad\u200b\u200e\u200f\u2060\ufeff]/g
+
+/** Returns the difference between a name and how it looks, with the intended name. */
+function hiddenCharacters(name: string): string | null {
+  const intended = name.replaceAll(invisible, '').replaceAll('\u00a0', ' ').trim()
+  if (intended === name) return null
+  if (intended === '') return 'the name is blank'
+  const cause =
+    name.trim() === intended && !name.includes('\ufeff')
+      ? `${name.startsWith(intended) ? 'ends' : 'begins'} with a space`
+      : 'contains an invisible character'
+  return `the name ${cause}; write "${intended}"`
+}
+
+/** Like `findAclMistake`, for the name of a SCRAM user or of a quota entity. */
+export function findEntityNameMistake(name: string): string | null {
+  const hidden = hiddenCharacters(name)
+  if (hidden !== null) return hidden
+  if (/^user:./i.test(name)) return `only ACLs have the User: prefix; write "${name.slice(5)}"`
+  if (name.endsWith('*')) return '* is not a wildcard in this name; write one complete name'
+  if (name.includes('${')) return unexpandedVariable
+  // Distinguished names contain commas.
+  return name.includes(',') && !name.includes('=')
+    ? 'a comma does not separate names; write one name'
+    : null
+}
+
 /** Returns why the principal does not match the users that it appears to name. */
 function principalMismatch({ principal }: Rule, syntax: AclSyntax): string | null {
   if (!/^User:./s.test(principal))
@@ -24,6 +55,10 @@ function principalMismatch({ principal }: Rule, syntax: AclSyntax): string | nul
   const name = principal.slice('User:'.length)
   if (syntax.isPrincipalExact || name === '*') return null
   const advice = syntax.exactPrincipalAdvice
+  const hidden = hiddenCharacters(name)
+  if (hidden !== null) return `${hidden}; ${advice}`
+  if (/^user:./i.test(name))
+    return `write the principal as User:${name.slice(5)}, which is case-sensitive; ${advice}`
   if (name.includes('${')) return `${unexpandedVariable}; ${advice}`
   // Distinguished names contain commas, and those of wildcard certificates an asterisk.
   const suspicious = name.includes('=') ? /,User:|^["']|\*(?!\.)/i : /[*,]|^["']/
@@ -36,9 +71,13 @@ function resourceMismatch(
   { isNameExact, exactNameAdvice, resourceAdvice }: AclSyntax,
 ): string | null {
   if (resourceName === '*' && patternType === patternTypes.literal) return null
-  if (resourceType === resourceTypes.topic)
-    return /^[\w.-]+$/.test(resourceName) ? null : `no topic can have this name; ${resourceAdvice}`
+  const hidden = hiddenCharacters(resourceName)
+  if (resourceType === resourceTypes.topic) {
+    if (/^[\w.-]+$/.test(resourceName)) return null
+    return `no topic can have this name; ${hidden ?? resourceAdvice}`
+  }
   if (isNameExact) return null
+  if (hidden !== null) return `${hidden}; ${exactNameAdvice}`
   if (resourceName.includes('${')) return `${unexpandedVariable}; ${exactNameAdvice}`
   const isSuspicious = /[*,]|^["']|^(?:prefix|match|any):/i.test(resourceName)
   return isSuspicious ? `${resourceAdvice}; ${exactNameAdvice}` : null

@@ -11,6 +11,7 @@ import {
   scramMechanisms,
 } from '@trimaran/protocol'
 import { requireSuccess } from '../client.ts'
+import { brokerResource, describeConfigs } from '../configs.ts'
 
 /** The iteration counts that brokers accept. */
 export const scramIterations = { min: 4096, max: 16_384 } as const
@@ -68,6 +69,34 @@ export async function setCredential(
     upsertions: [{ name, mechanism: scramMechanisms[mechanism], iterations, salt, saltedPassword }],
   })
   for (const result of results) requireSuccess(result)
+}
+
+/**
+ * Returns those of the mechanisms that no listener of one broker enables, with a warning. Returns
+ * null if all are enabled, or if the caller may not read that broker's configs.
+ */
+export async function findDisabledMechanisms(
+  client: ClusterClient,
+  mechanisms: readonly ScramMechanism[],
+): Promise<{ readonly mechanisms: ScramMechanism[]; readonly warning: string } | null> {
+  // The first broker in the metadata may have just failed.
+  const { host, port } = await client.quickestBroker()
+  const { brokers } = await client.metadata([])
+  const nodeId = (brokers.find(each => each.host === host && each.port === port) ?? brokers[0])
+    ?.nodeId
+  if (nodeId === undefined) return null
+  const resources = [brokerResource(String(nodeId))]
+  const [result] = await describeConfigs(await client.broker(nodeId), resources)
+  if (result?.errorCode !== errorCodes.NONE) return null
+  const lists = result.configs.filter(({ name }) => name.endsWith('sasl.enabled.mechanisms'))
+  if (lists.length === 0 || lists.some(({ isSensitive }) => isSensitive)) return null
+  const enabled = lists.flatMap(({ value }) => value?.toUpperCase().split(/[\s,]+/) ?? [])
+  const disabled = mechanisms.filter(mechanism => !enabled.includes(mechanism))
+  if (disabled.length === 0) return null
+  return {
+    mechanisms: disabled,
+    warning: `No listener of node ${nodeId} enables ${disabled.join(' or ')} (sasl.enabled.mechanisms), so clients cannot authenticate with ${disabled.length === 1 ? 'it' : 'them'}.`,
+  }
 }
 
 export function checkCredential({ mechanism, password, iterations }: NewCredential): void {
