@@ -73,6 +73,19 @@ test.each([
   ['acls allow ann eat --topic t', '"eat" is not a valid operation'],
   ['acls allow ann read', 'Specify a resource'],
   ['acls deny ann read --topic t --host 10.0.0.0/33', 'an IP address or a subnet'],
+  ['acls deny ann read --topic pay* --literal', "write 'pay*' without --literal"],
+  ['acls deny ann read --topic **', "for all names, write '*'"],
+  ['acls deny ann read --group a,b', 'add one ACL for each name'],
+  ['acls deny ann* read --topic t', 'a rule names one user or User:*'],
+  ['acls deny user:ann read --topic t', 'write the principal as User:ann'],
+  ['acls deny ann\u200B read --topic t', 'invisible character; write "ann"'],
+  ['users set User:ann', 'write "ann"'],
+  ['quotas set --client-id app* producer_byte_rate=1', '* is not a wildcard'],
+  ['quotas set --user ann producer_byte_rate=0,500', 'has a comma'],
+  ['topics create t --partitions 0x10', '--partitions: "0x10" is hexadecimal'],
+  ['topics create t --config retention.ms=1M', 'minutes or months'],
+  ['consume t --partition 1,200', '--partition must be a whole number'],
+  ['perf produce t --duration 1500ms', '--duration must be a whole number of seconds'],
   ['acls delete', 'Specify the ACLs to delete'],
   ['users set ann --iterations 10', '4096 to 16384'],
   ['users set ann --password-file -', 'The password is empty'],
@@ -80,6 +93,34 @@ test.each([
   ['quotas set --user ann producer_byte_rate=fast', 'must be a number'],
 ])('%s is rejected', async (line, words) => {
   expect(await run(line)).toMatchObject({ code: 2, stderr: expect.stringContaining(words) })
+})
+
+test('an ACL that is unlikely to match is stored only on request, marked and deleted', async () => {
+  expect(await run('acls allow amy read --group g* --literal')).toMatchObject({ code: 0 })
+  expect((await run('acls deny amy read --topic t* --literal --exact')).code).toBe(0)
+  expect(await run('acls list --user amy')).toMatchObject({
+    stdout: expect.stringMatching(/topic t\* \(literal\).*unlikely to match/),
+    stderr: expect.stringContaining('no topic can have this name'),
+  })
+  expect(await json('acls delete --user amy --yes')).toHaveLength(2)
+})
+
+test("a user's ACLs include those for all users, except in JSON", async () => {
+  await run('acls deny * delete --topic everyone')
+  expect((await run('acls list --user zoe')).stdout).toContain('topic everyone')
+  expect(await json('acls list --user zoe')).toEqual([])
+})
+
+test('config values and quotas accept units', async () => {
+  await run('topics create units --config retention.ms=2d')
+  await run('configs alter topic units --set retention.bytes=10MB')
+  const { stdout } = await run('configs describe topic units')
+  expect(stdout).toMatch(/retention\.ms\s+172800000/)
+  expect(stdout).toMatch(/retention\.bytes\s+10000000/)
+  expect(await json('quotas set --user rae producer_byte_rate=1,500kB/s')).toMatchObject([
+    { values: { producer_byte_rate: 1_500_000 } },
+  ])
+  await run('quotas delete --user rae')
 })
 
 test('a subnet is accepted as a host, and check evaluates it', async () => {
@@ -115,6 +156,7 @@ test('a user gets a random password once, and keeps it without --replace', async
   expect(await run('users create shop')).toMatchObject({ code: 1, stdout: '' })
   const changed = await run('users set shop --password-file - --mechanism SCRAM-SHA-512', 'new\r\n')
   expect(changed.stderr).toContain('SCRAM-SHA-256 is unchanged')
+  expect(changed.stderr).toContain('No listener of node 1 enables SCRAM-SHA-512')
   expect((await json('users list')).map(user => user.credentials.length)).toEqual([2])
   await run('users delete shop')
   expect(await json('users list')).toEqual([])

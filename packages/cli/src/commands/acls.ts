@@ -6,11 +6,18 @@ import {
   describeAuthorizer,
   findInactiveSubnets,
 } from '@trimaran/admin/acls'
+import { checkNewAcl, cliAclWording, describeStoredAclMistake } from '@trimaran/admin/name-checks'
 import type { ClusterClient } from '@trimaran/client'
 import { printable } from '@trimaran/common/printable'
 import { CliError, formatCount, UsageError } from '@trimaran/common/tool'
 import { canMatchHost } from '@trimaran/metadata'
-import { type Acl, aclPermissions, Authorizer, patternTypes } from '@trimaran/protocol'
+import {
+  type Acl,
+  aclPermissions,
+  Authorizer,
+  patternTypes,
+  resourceTypes,
+} from '@trimaran/protocol'
 import { requireConfirmation } from '@trimaran/terminal/confirm'
 import { printJson, printLine, printNotice, printWarning, table } from '@trimaran/terminal/output'
 import { withClient } from '@trimaran/terminal/with-client'
@@ -51,14 +58,28 @@ function buildFilters(options: FilterOptions): AclFilter[] {
   return resources.length === 0 ? [entry] : resources.map(each => ({ ...each, ...entry }))
 }
 
-const formatTable = (acls: readonly Acl[]): string =>
-  table(
-    ['RESOURCE', 'USER', 'PERMISSION', 'OPERATION', 'HOST'],
-    acls.map(acl => {
+const findMistake = (acl: Acl): string | null => describeStoredAclMistake(acl, cliAclWording)
+
+function formatTable(acls: readonly Acl[]): string {
+  const notes = acls.map(acl => (findMistake(acl) === null ? '' : 'unlikely to match'))
+  const hasNotes = notes.some(note => note !== '')
+  return table(
+    ['RESOURCE', 'USER', 'PERMISSION', 'OPERATION', 'HOST', ...(hasNotes ? ['NOTE'] : [])],
+    acls.map((acl, index) => {
       const { principal, permission, operation, host } = aclJson(acl)
-      return [resourceText(acl), principal, permission, operation, host]
+      const cells = [resourceText(acl), principal, permission, operation, host]
+      return hasNotes ? [...cells, notes[index] ?? ''] : cells
     }),
   )
+}
+
+function warnAboutMistakes(acls: readonly Acl[]): void {
+  for (const acl of acls) {
+    const mistake = findMistake(acl)
+    if (mistake !== null)
+      printWarning(printable(`The ACL "${aclText(acl)}" is unlikely to match: ${mistake}.`))
+  }
+}
 
 export async function list(options: FilterOptions, command: RunningCommand): Promise<void> {
   const filters = buildFilters(options).map(filter =>
@@ -66,12 +87,18 @@ export async function list(options: FilterOptions, command: RunningCommand): Pro
       ? { ...filter, patternType: patternTypes.match }
       : filter,
   )
+  // The ACLs for all users apply to a named user too. Programs get only what they filter for.
+  const isForOneUser = (filters[0]?.principal ?? 'User:*') !== 'User:*' && options.json !== true
+  const wildcardFilters = isForOneUser
+    ? filters.map(each => ({ ...each, principal: 'User:*' }))
+    : []
   const [acls, inactive] = await withClient(options, async client => {
-    const found = await describeAcls(client, filters)
+    const found = await describeAcls(client, [...filters, ...wildcardFilters])
     return [found, await findInactiveSubnets(client, found)]
   })
   if (options.json === true) printJson(acls.map(aclJson))
   else printLine(acls.length === 0 ? 'No matching ACLs.' : formatTable(acls))
+  warnAboutMistakes(acls.filter(canMatchHost))
   const hosts = new Set(acls.filter(acl => !canMatchHost(acl)).map(acl => `"${acl.host}"`))
   if (hosts.size > 0)
     printWarning(
@@ -105,12 +132,18 @@ export async function enforceSubnets(
   for (const acl of acls) printLine(printable(`${done}: ${aclText(acl)}`))
 }
 
+/** `--literal` confirms the trailing `*` of a name, which a group can have but a topic cannot. */
+function withoutConfirmedAsterisk(acl: Acl, { literal }: PatternOptions): Acl {
+  if (literal !== true || acl.resourceType === resourceTypes.topic) return acl
+  return { ...acl, resourceName: acl.resourceName.replace(/(?<=.)\*$/s, '') }
+}
+
 const addCommand =
   (permissionType: number) =>
   async (
     user: string,
     operations: string,
-    options: PatternOptions & { readonly host: string },
+    options: PatternOptions & { readonly host: string; readonly exact?: boolean },
   ): Promise<void> => {
     const { host } = options
     if (!isUsableHost(host))
@@ -120,6 +153,8 @@ const addCommand =
     const entry = { principal: toUserPrincipal(user), host, permissionType }
     const resources = parseAclResources(options, options.literal !== true)
     const acls = pairOperations(resources, operations).map(each => ({ ...each, ...entry }))
+    if (options.exact === true) warnAboutMistakes(acls)
+    else for (const acl of acls) checkNewAcl(withoutConfirmedAsterisk(acl, options), cliAclWording)
     await withClient(options, client => createEnforcedAcls(client, acls))
     if (options.json === true) printJson(acls.map(aclJson))
     else for (const acl of acls) printLine(printable(`Added: ${aclText(acl)}`))

@@ -1,3 +1,4 @@
+import { checkNewQuotaEntity, describeQuotaMistake } from '@trimaran/admin/name-checks'
 import {
   alterQuotas,
   describeQuotas,
@@ -7,9 +8,12 @@ import {
   type Quotas,
 } from '@trimaran/admin/quotas'
 import type { ClusterClient } from '@trimaran/client'
+import { printable } from '@trimaran/common/printable'
+import { quotaQuantity } from '@trimaran/common/setting-units'
 import { CliError, parseSetting, UsageError } from '@trimaran/common/tool'
-import { printJson, printLine, table } from '@trimaran/terminal/output'
+import { printJson, printLine, printWarning, table } from '@trimaran/terminal/output'
 import { withClient } from '@trimaran/terminal/with-client'
+import { requireQuantity } from '../program/define-command.ts'
 import type { ClientCommandOptions } from '../program/options.ts'
 
 interface EntityOptions extends ClientCommandOptions {
@@ -34,6 +38,13 @@ function requireQuotaEntity(options: EntityOptions): QuotaEntity {
 }
 
 function print(all: readonly Quotas[], { json }: ClientCommandOptions): void {
+  for (const { entity } of all) {
+    const mistake = describeQuotaMistake(entity)
+    if (mistake !== null)
+      printWarning(
+        printable(`The quota for ${JSON.stringify(entity)} is unlikely to match: ${mistake}.`),
+      )
+  }
   if (json === true) return printJson(all)
   const rows = all.flatMap(({ entity, values }) => {
     const names = quotaEntityTypes.map(type =>
@@ -53,21 +64,13 @@ export async function list(options: EntityOptions): Promise<void> {
   print(await withClient(options, client => describeQuotas(client, filter, false)), options)
 }
 
-function parseAmount(key: string, text: string): number {
-  const [, digits, prefix, binary] = /^(\d+(?:\.\d+)?)\s*(?:([kmg])(i)?b?)?$/i.exec(text) ?? []
-  if (digits === undefined)
-    throw new UsageError(`${key} must be a number such as 50 or 10MiB, not "${text}".`)
-  if (prefix === undefined) return Number(digits)
-  const exponent = 'kmg'.indexOf(prefix.toLowerCase()) + 1
-  return Math.round(Number(digits) * (binary === undefined ? 1000 : 1024) ** exponent)
-}
-
 export async function set(settings: readonly string[], options: EntityOptions): Promise<void> {
   const entity = requireQuotaEntity(options)
   const changes = settings
     .map(text => parseSetting('A quota', text))
-    .map(([key, text]) => [key, parseAmount(key, text)] as const)
+    .map(([key, text]) => [key, requireQuantity(text, quotaQuantity(key))] as const)
   await withClient(options, async client => {
+    if ((await fetchQuotas(client, entity)).length === 0) checkNewQuotaEntity(entity)
     await alterQuotas(client, entity, changes)
     print(await fetchQuotas(client, entity), options)
   })

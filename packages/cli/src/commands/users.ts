@@ -1,10 +1,12 @@
 /** `trimaran users`: manages SCRAM credentials. */
 import { randomBytes } from 'node:crypto'
 import { buffer } from 'node:stream/consumers'
+import { checkNewUserName } from '@trimaran/admin/name-checks'
 import {
   checkCredential,
   deleteUser,
   describeUsers,
+  findDisabledMechanisms,
   isScramMechanism,
   setCredential,
 } from '@trimaran/admin/users'
@@ -12,13 +14,19 @@ import { printable, printableShellQuote } from '@trimaran/common/printable'
 import { decodeTextFile } from '@trimaran/common/text-file'
 import { CliError, UsageError } from '@trimaran/common/tool'
 import { type ScramMechanism, scramMechanisms } from '@trimaran/protocol'
-import { printJson, printLine, printNotice, table } from '@trimaran/terminal/output'
+import { findEntityNameMistake } from '@trimaran/protocol/acl-mistakes'
+import { printJson, printLine, printNotice, printWarning, table } from '@trimaran/terminal/output'
 import { readText } from '@trimaran/terminal/read-text'
 import { withClient } from '@trimaran/terminal/with-client'
 import type { ClientCommandOptions } from '../program/options.ts'
 
 export async function list(options: ClientCommandOptions): Promise<void> {
   const users = await withClient(options, client => describeUsers(client))
+  for (const { name } of users) {
+    const mistake = findEntityNameMistake(name)
+    if (mistake !== null)
+      printWarning(printable(`The user "${name}" is probably mistyped: ${mistake}.`))
+  }
   if (options.json === true) return printJson(users)
   if (users.length === 0) return printLine('There are no SCRAM users.')
   const rows = users.flatMap(({ name, credentials }) =>
@@ -60,6 +68,10 @@ export async function set(name: string, options: SetOptions): Promise<void> {
       throw new CliError(
         `User ${printable(name)} already exists. Use --replace to generate a new password.`,
       )
+    if (user === undefined) checkNewUserName(name)
+    const disabled = await findDisabledMechanisms(client, mechanisms)
+    // The default sets both mechanisms, and most clusters enable only one.
+    if (disabled?.mechanisms.length === mechanisms.length) printWarning(disabled.warning)
     for (const each of credentials) await setCredential(client, name, each)
     return user
   })

@@ -4,6 +4,7 @@
  */
 import { Argument, Option, type Command } from 'commander'
 import type { ClientSecurity } from '@trimaran/client'
+import { parseQuantity, type Quantity, type Unit } from '@trimaran/common/quantity'
 import { UsageError } from '@trimaran/common/tool'
 
 export interface OptionSpec<T> {
@@ -283,7 +284,7 @@ export const wholeNumbers = (help: string, min?: number): OptionWithValue<readon
     option
       .argParser((text, before: readonly number[]) => [
         ...before,
-        parseWholeNumber(`--${option.name()}`, text, min),
+        parseOptionValue(option, text, { min }),
       ])
       .default([], 'none'),
   )
@@ -299,19 +300,44 @@ export const withSuggestions = (values: readonly string[], help: string): Option
   },
 })
 
+/** The placeholder of a numeric option names its unit. Any other placeholder is an ID or a port. */
+const placeholderUnits: Readonly<Record<string, Unit>> = {
+  count: 'count',
+  lines: 'count',
+  offset: 'count',
+  records: 'count',
+  'records/s': 'per second',
+  bytes: 'bytes',
+  'bytes/s': 'bytes/s',
+  ms: 'ms',
+  seconds: 'seconds',
+}
+
+function parseOptionValue(
+  option: Option,
+  text: string,
+  limits: Pick<Quantity, 'min' | 'allowsFraction'>,
+): number {
+  const unit = placeholderUnits[/<(.+)>/.exec(option.flags)?.[1] ?? ''] ?? 'id'
+  return requireQuantity(text, { label: `--${option.name()}`, unit, ...limits })
+}
+
 export const decimal = (help: string): OptionSpec<number> => ({
   help,
-  configure: option => option.argParser(Number),
+  configure: option =>
+    option.argParser(text => parseOptionValue(option, text, { allowsFraction: true })),
 })
 
 export const wholeNumber = (help: string, min?: number): OptionSpec<number> => ({
   help,
-  configure: option => option.argParser(text => parseWholeNumber(`--${option.name()}`, text, min)),
+  configure: option => option.argParser(text => parseOptionValue(option, text, { min })),
 })
 
-export function parseWholeNumber(name: string, text: string, min?: number): number {
-  const value = text.trim() === '' ? Number.NaN : Number(text)
-  if (Number.isInteger(value) && (min === undefined || value >= min)) return value
-  const atLeast = min === undefined ? '' : ` of at least ${min}`
-  throw new UsageError(`${name} must be a whole number${atLeast}, not "${text}".`)
+export const parseWholeNumber = (label: string, text: string, min?: number): number =>
+  requireQuantity(text, { label, unit: 'id', min })
+
+export function requireQuantity(text: string, quantity: Quantity): number {
+  const { value, problem } = parseQuantity(text, quantity)
+  if (problem !== undefined) throw new UsageError(problem)
+  return value
 }

@@ -43,7 +43,7 @@ export const mirror = commandGroup('mirror', 'copy a running Kafka cluster, keep
     description: 'copy records, group offsets and schemas until the topics are promoted; resumable',
     options: {
       ...selectionOptions,
-      '--throttle <bytes>': wholeNumber('limit for reading the source, in bytes per second', 1),
+      '--throttle <bytes/s>': wholeNumber('limit for reading the source, in bytes per second', 1),
       '--until-caught-up': 'exit once the records that the source had at the start are copied',
       '--follow-new-topics':
         'without --topic: select all topics, even if the existing mirror has fewer',

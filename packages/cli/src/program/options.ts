@@ -104,7 +104,7 @@ export interface AnyClusterOptions extends ClusterCommandOptions {
 }
 
 export const throttleOptions = {
-  '--throttle <bytes>': withDefault(
+  '--throttle <bytes/s>': withDefault(
     50_000_000,
     wholeNumber(
       'replication limit for reassignments, in bytes per second per broker and direction',

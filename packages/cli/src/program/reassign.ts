@@ -49,11 +49,11 @@ export const reassign = defineCommand('reassign', {
       'a reassignment plan: {"version":1,"partitions":[{topic,partition,replicas}]}',
     '--execute': 'start the reassignment (the default)',
     '--no-wait': 'return without waiting for completion',
-    '--throttle <bytes>': wholeNumber(
+    '--throttle <bytes/s>': wholeNumber(
       'replication limit in bytes per second per broker and direction; without a plan, changes the limit of reassignments in progress',
       1,
     ),
-    '--log-dir-throttle <bytes>': wholeNumber(
+    '--log-dir-throttle <bytes/s>': wholeNumber(
       'like --throttle, for moves between the log directories of a broker',
       1,
     ),

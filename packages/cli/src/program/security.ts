@@ -34,6 +34,7 @@ const filterOptions = {
 }
 const ruleOptions = {
   ...patternOptions,
+  '--exact': 'store the names as typed, even if they are unlikely to match',
   '--host <address>': withDefault(
     '*',
     'only for clients at this IP address, or in this subnet (CIDR)',
@@ -63,7 +64,7 @@ export const security = commandGroup('security', "inspect a node's security conf
 
 export const acls = commandGroup('acls|acl', 'manage ACLs and check authorization', [
   defineCommand('list|ls', {
-    description: 'list ACLs; for a named resource, list all ACLs that apply to it',
+    description: 'list ACLs; for a named resource or user, list all ACLs that apply to it',
     options: filterOptions,
     examples: ['trimaran acls list', 'trimaran acls list --topic orders'],
     load: async () => (await import('../commands/acls.ts')).list,
@@ -169,7 +170,7 @@ export const quotas = commandGroup('quotas|quota', 'manage client quotas', [
   }),
   defineCommand('set', {
     description:
-      'set quotas; rates are per second per broker, and sizes accept units such as 10MiB',
+      'set quotas; rates are per second per broker, and byte rates accept units such as 10MiB',
     arguments: [
       [
         '<key=value...>',

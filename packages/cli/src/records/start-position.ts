@@ -1,7 +1,9 @@
 /** Determines the start offsets of `consume` without a group. */
 import { earliest, latest, listOffsets, type ClusterClient } from '@trimaran/client'
 import { parseTimestamp } from '@trimaran/admin/parse-timestamp'
+import { parseQuantity } from '@trimaran/common/quantity'
 import { UsageError } from '@trimaran/common/tool'
+import { requireQuantity } from '../program/define-command.ts'
 
 export interface StartOptions {
   readonly fromBeginning?: boolean
@@ -32,26 +34,19 @@ export function parseStartPosition(options: StartOptions, nowMs: number): StartP
   if (offset === undefined) return { kind: fromBeginning === true ? 'earliest' : 'latest' }
   const kind = namedStarts.get(offset)
   if (kind !== undefined) return { kind }
-  const value = offset.trim() === '' ? Number.NaN : Number(offset)
-  if (Number.isSafeInteger(value))
-    return { kind: value < 0 ? 'beforeEnd' : 'offset', value: Math.abs(value) }
-  throw new UsageError(`--offset must be a whole number, earliest or latest, not "${offset}".`)
+  if (!/\d/.test(offset))
+    throw new UsageError(`--offset must be a whole number, earliest or latest, not "${offset}".`)
+  const value = requireQuantity(offset, { label: '--offset', unit: 'count' })
+  return { kind: value < 0 ? 'beforeEnd' : 'offset', value: Math.abs(value) }
 }
-
-const unitsMs = { ms: 1, s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000 }
 
 /**
  * As in `groups reset`, a date alone means midnight UTC, and a time without a zone is local time.
  */
 export function parseTime(text: string, nowMs: number): number {
-  if (/^-?(\d+(ms|s|m|h|d))+$/.test(text)) {
-    const parts = [...text.matchAll(/(\d+)(ms|s|m|h|d)/g)]
-    const agoMs = parts.reduce(
-      (sum, [, amount, unit]) => sum + Number(amount) * unitsMs[unit as keyof typeof unitsMs],
-      0,
-    )
-    return Math.max(0, nowMs - agoMs)
-  }
+  const { value: agoMs } = parseQuantity(text, { label: '--since', unit: 'ms' })
+  // A number without a unit is a time since the epoch.
+  if (agoMs !== undefined && /[a-z]\s*$/i.test(text)) return Math.max(0, nowMs - Math.abs(agoMs))
   // Epoch seconds have ten digits. A shorter number is more likely a duration with a missing unit.
   if (/^\d{10}$/.test(text)) return Number(text) * 1000
   if (/^(0|\d{11,15})$/.test(text)) return Number(text)
