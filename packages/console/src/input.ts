@@ -3,6 +3,8 @@
  * the handler and the web client. In a query, a list is a repeated parameter or JSON, and an object
  * is JSON.
  */
+import { parseQuantity, type Quantity } from '@trimaran/common/quantity'
+import { toConfigValue } from '@trimaran/common/setting-units'
 import { HttpError } from './http-error.ts'
 
 /** A field that the client sends as `S` and the handler receives as `T`. */
@@ -58,13 +60,25 @@ export const integer = ({ min = 0, max = 0x7fffffff } = {}): Field<number> => ({
 export const long = ({ min = 0 } = {}): Field<number> =>
   integer({ min, max: Number.MAX_SAFE_INTEGER })
 
-export const decimal = ({ min = 0, max = Number.MAX_SAFE_INTEGER } = {}): Field<number> => ({
-  read(value, name) {
-    const number = typeof value === 'string' && value.trim() !== '' ? Number(value) : value
-    return typeof number === 'number' && number >= min && number <= max
-      ? number
-      : invalid(name, `a number from ${min} to ${max}`, value)
+/** A number, or text such as `10 MB/s`. Errors name the quantity's label instead of the path. */
+export const quantity = (expected: Quantity): Field<number, number | string> => ({
+  read(value) {
+    if (typeof value !== 'number' && typeof value !== 'string')
+      return invalid(expected.label, 'a number or a string', value)
+    const parsed = parseQuantity(String(value), expected)
+    if (parsed.problem !== undefined) throw new HttpError(400, parsed.problem)
+    return parsed.value
   },
+})
+
+/** The value of a config. Text such as `2d` is converted if the key names a unit. */
+export const configValue = (key: string): Field<string> => ({
+  read: (value, name) =>
+    toConfigValue(
+      key,
+      text({ mayBeEmpty: true }).read(value, name),
+      problem => new HttpError(400, problem),
+    ),
 })
 
 /** An omitted flag is false. */
@@ -121,15 +135,15 @@ function parseEntries(value: unknown, name: string): [string, unknown][] {
     : invalid(name, 'a JSON object', value)
 }
 
-/** An object with arbitrary keys, such as configs. */
+/** An object with arbitrary keys, such as configs. The field of a value may depend on its key. */
 export const mapOf = <T, S>(
-  field: Field<T, S>,
+  field: Field<T, S> | ((key: string) => Field<T, S>),
 ): Field<ReadonlyMap<string, T>, Readonly<Record<string, S>>> => ({
   read: (value, name) =>
     new Map(
       parseEntries(value, name).map(([key, item]) => [
         text().read(key, `a key of ${name}`),
-        field.read(item, `${name}.${key}`),
+        (typeof field === 'function' ? field(key) : field).read(item, `${name}.${key}`),
       ]),
     ),
 })

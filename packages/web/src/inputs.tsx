@@ -1,5 +1,7 @@
+import { parseQuantity, type Quantity } from '@trimaran/common/quantity'
 import type { ComponentChildren, VNode } from 'preact'
-import { Checkbox, Field, escapeInvisible } from './kit/index.ts'
+import { useState } from 'preact/hooks'
+import { Checkbox, Field, StatusLabel, escapeInvisible } from './kit/index.ts'
 
 interface TextProps {
   readonly label: string
@@ -63,6 +65,46 @@ export function parseNumberField(text: string, factor = 1): number | undefined {
   const value = Number(text.replaceAll(/(?<=\d),(?=\d{3}\b)/g, '')) * factor
   return Number.isFinite(value) ? (factor === 1 ? value : Math.round(value)) : (text as never)
 }
+
+interface NumberFieldOptions extends Quantity {
+  readonly initial?: string
+  readonly placeholder?: string
+}
+
+interface NumberField {
+  /** Undefined if the field is empty or invalid. */
+  readonly value: number | undefined
+  /** A form must not be submitted while this is false, or an invalid value would count as none. */
+  readonly isValid: boolean
+  readonly field: VNode
+}
+
+/** The hint of a field whose text cannot be read. */
+export const problemHint = (problem: string | undefined): ComponentChildren =>
+  problem !== undefined && (
+    <span role="alert">
+      <StatusLabel tone="bad">{problem}</StatusLabel>
+    </span>
+  )
+
+/** A field for text such as `1,000` or `10 MB/s`, which shows why it cannot read a value. */
+export function useNumberField(options: NumberFieldOptions): NumberField {
+  const { initial = '', placeholder = '', ...quantity } = options
+  const [text, onChange] = useState(initial)
+  const { value, problem } = text.trim() === '' ? {} : parseQuantity(text, quantity)
+  const hint = problemHint(problem)
+  const props = { label: quantity.label, value: text, onChange, placeholder, hint }
+  return { value, isValid: problem === undefined, field: <TextField {...props} /> }
+}
+
+/** The options of a field that is typed in MB/s, and whose value is in bytes per second. */
+export const byteRateOptions = (label: string, current?: number): NumberFieldOptions => ({
+  label,
+  unit: 'bytes/s',
+  typedUnit: 'MB/s',
+  min: 1,
+  initial: current === undefined ? '' : String(current / 1_000_000),
+})
 
 interface CheckboxGroupProps<T> {
   readonly label: string

@@ -20,6 +20,7 @@ import {
   hasAuthorizer,
   type AclResource,
 } from '@trimaran/admin/acls'
+import { type AclWording, checkNewAcl, describeStoredAclMistake } from '@trimaran/admin/name-checks'
 import type { ClusterClient } from '@trimaran/client'
 import { printableShellQuote } from '@trimaran/common/printable'
 import { pluralize } from '@trimaran/diagnostics/format'
@@ -36,7 +37,7 @@ import {
   hasValidSubnet,
 } from '@trimaran/protocol'
 import { equivalentCommand, type CommandOptions } from '../equivalent-command.ts'
-import { listOf, oneOf, optional, paginate, paging, text, type Input } from '../input.ts'
+import { flag, listOf, oneOf, optional, paginate, paging, text, type Input } from '../input.ts'
 import { HttpError } from '../http-error.ts'
 import type { Permission } from '../permissions.ts'
 import { action, get, type RequestContext } from '../route.ts'
@@ -155,10 +156,18 @@ async function sideEffectWarnings(
 const altersCluster = (): readonly Permission[] => [['alter', 'cluster']]
 const aclSentence = (acl: Acl): string => aclText(acl).replace(/^./, first => first.toUpperCase())
 
+const wording: AclWording = {
+  prefix: name => `use the name "${name}" with the pattern type Prefixed`,
+  allNames: 'use the name * with the pattern type Literal',
+  exact: 'select "Exact names"',
+}
+
 const createFields = {
   ...patternFields,
   resourceType: oneOf(...cliResourceTypes),
   operations: listOf(text(), { min: 1, max: 20 }),
+  /** Stores the names as they are, even if they are unlikely to match. */
+  exact: flag(),
 }
 
 function buildNewAcls(input: Input<typeof createFields>): Acl[] {
@@ -166,6 +175,7 @@ function buildNewAcls(input: Input<typeof createFields>): Acl[] {
   const pattern = { ...input, principal: toUserPrincipal(input.principal) }
   return [...new Set(input.operations)].map(operationName => {
     const acl = buildAcl(pattern, operationName)
+    if (!input.exact) checkNewAcl(acl, wording)
     if (isOperationOf(acl.resourceType, acl.operation)) return acl
     throw new HttpError(
       400,
@@ -184,14 +194,13 @@ const createAcl = action({
       throw new HttpError(400, 'The cluster resource does not accept a name or a prefix.')
     const before = await fetchAcls(context.client)
     const operations = acls.map(acl => formatOperation(acl.operation)).join()
+    const mistakes = acls.flatMap(acl => describeStoredAclMistake(acl, wording) ?? [])
     return {
       sentences: acls.map(acl => `${aclSentence(acl)}.`),
-      warnings: await sideEffectWarnings(
-        context,
-        before,
-        [...before, ...acls],
-        toAclResource(input),
-      ),
+      warnings: [
+        ...new Set(mistakes.map(mistake => `This ACL is unlikely to match: ${mistake}.`)),
+        ...(await sideEffectWarnings(context, before, [...before, ...acls], toAclResource(input))),
+      ],
       command: equivalentCommand(
         context,
         `acls ${input.permission}`,
@@ -199,6 +208,7 @@ const createAcl = action({
         {
           ...options,
           host: input.host === '*' ? undefined : input.host,
+          exact: input.exact,
         },
       ),
     }
@@ -265,11 +275,31 @@ const deleteAcl = action({
 
 const describesCluster = (): readonly Permission[] => [['describe', 'cluster']]
 
+/** True if every word is in the ACL's text, or in what the table shows for it. */
+function matchesSearch(acl: Acl, words: readonly string[]): boolean {
+  if (words.length === 0) return true
+  const shown = [
+    aclText(acl),
+    aclJson(acl).patternType,
+    acl.principal === 'User:*' ? 'all users' : '',
+    acl.host === '*' ? 'any' : '',
+    describeStoredAclMistake(acl, wording) === null ? '' : 'unlikely to match',
+  ]
+    .join('\n')
+    .toLowerCase()
+  return words.every(word => shown.includes(word))
+}
+
 const acls = get({
-  /** With `topic`, lists only the ACLs that apply to that topic. */
-  input: { search: optional(text({ mayBeEmpty: true }), ''), topic: optional(text()), ...paging },
+  /** With `topic` or `user`, lists only the ACLs that apply to it, including the wildcards. */
+  input: {
+    search: optional(text({ mayBeEmpty: true }), ''),
+    topic: optional(text()),
+    user: optional(text()),
+    ...paging,
+  },
   permissions: describesCluster,
-  async handle({ client, denialReason }, { search, topic, ...page }) {
+  async handle({ client, denialReason }, { search, topic, user, ...page }) {
     const isEnabled = await hasAuthorizer(client)
     const filter =
       topic === undefined
@@ -280,11 +310,20 @@ const acls = get({
             patternType: patternTypes.match,
           }
     const found = isEnabled ? await describeAcls(client, [filter]) : []
-    const rows = found
-      .filter(acl => aclText(acl).toLowerCase().includes(search.toLowerCase()))
-      .map(acl => aclJson(acl) as Input<typeof deleteFields>)
+    const principals = user === undefined ? null : [toUserPrincipal(user), 'User:*']
+    const words = search.toLowerCase().match(/\S+/g) ?? []
+    const matching = found
+      .filter(acl => principals?.includes(acl.principal) ?? true)
+      .filter(acl => matchesSearch(acl, words))
+    const { rows, ...position } = paginate(matching, page)
     return {
-      ...paginate(rows, page),
+      rows: rows.map(acl => aclJson(acl) as Input<typeof deleteFields>),
+      ...position,
+      /**
+       * For each row, why it is unlikely to match, or null. It is not a field of the row, because a
+       * row is the input of `delete-acl`.
+       */
+      mistakes: rows.map(acl => describeStoredAclMistake(acl, wording)),
       isEnabled,
       /** The reason why the user may not make changes, or null. */
       whyNot: await denialReason([['alter', 'cluster']]),

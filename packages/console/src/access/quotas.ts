@@ -1,4 +1,5 @@
 /** The console's routes that list, set and delete client quotas. */
+import { checkNewQuotaEntity, describeQuotaMistake } from '@trimaran/admin/name-checks'
 import {
   alterQuotas,
   clientQuotaKeys,
@@ -8,22 +9,24 @@ import {
   quotaEntityTypes,
   type QuotaEntity,
 } from '@trimaran/admin/quotas'
+import { printableShellQuote } from '@trimaran/common/printable'
+import { quotaKinds, quotaQuantity } from '@trimaran/common/setting-units'
 import { abbreviatedList } from '@trimaran/diagnostics/format'
 import { equivalentCommand } from '../equivalent-command.ts'
 import {
-  decimal,
   listOf,
   mapOf,
   nullable,
   optional,
   paginate,
   paging,
+  quantity,
   shape,
   text,
   type Input,
 } from '../input.ts'
 import { HttpError } from '../http-error.ts'
-import { action, get } from '../route.ts'
+import { action, get, type RequestContext } from '../route.ts'
 
 /** Null selects the default entity, which applies to all clients without their own quota. */
 const name = optional(nullable(text({ mayBeEmpty: true })))
@@ -35,12 +38,6 @@ function parseQuotaEntity(given: EntityInput): QuotaEntity {
   if (types.length === 0) throw new HttpError(400, 'Specify a user, a client ID or an IP address.')
   if (types.length > 1 && types.includes('ip'))
     throw new HttpError(400, 'An IP quota cannot be combined with a user or a client ID.')
-  // The equivalent `trimaran quotas` command would interpret these names differently.
-  if (types.some(type => given[type] === '*') || given.user?.startsWith('User:') === true)
-    throw new HttpError(
-      400,
-      'Omit the User: prefix, and use null instead of * for the default entity. If the name really is * or starts with User:, set its quota with kafka-configs.',
-    )
   return Object.fromEntries(types.map(type => [type, given[type]]))
 }
 
@@ -56,11 +53,37 @@ const entityText = (entity: QuotaEntity): string =>
 const toCliOptions = (entity: QuotaEntity) =>
   Object.fromEntries(toQuotaFilter(entity).map(([type, entityName]) => [type, entityName ?? '*']))
 
+/** `trimaran quotas` reads `*` as the default entity, and removes `User:` from a name. */
+const isReadDifferentlyByCli = (entity: QuotaEntity): boolean =>
+  Object.values(entity).includes('*') || entity.user?.startsWith('User:') === true
+
+const scriptEntityTypes = { user: 'users', 'client-id': 'clients', ip: 'ips' }
+
+function deleteCommand(context: RequestContext, entity: QuotaEntity, keys: string[]): string {
+  if (!isReadDifferentlyByCli(entity))
+    return equivalentCommand(context, 'quotas delete', keys, toCliOptions(entity))
+  const args = [
+    ['--bootstrap-server', context.settings.bootstrapServers],
+    ['--alter', '--delete-config', keys.join()],
+    ...toQuotaFilter(entity).map(([type, entityName]) => [
+      '--entity-type',
+      scriptEntityTypes[type],
+      typeof entityName === 'string' ? `--entity-name=${entityName}` : '--entity-default',
+    ]),
+  ]
+  return `trimaran script kafka-configs ${args.flat().map(printableShellQuote).join(' ')}`
+}
+
 const setQuotas = action({
-  input: { entity: entityField, values: mapOf(decimal({ min: 0.001 })) },
+  input: { entity: entityField, values: mapOf(key => quantity(quotaQuantity(key))) },
   permissions: () => [['alterConfigs', 'cluster']],
   async preview(context, { entity: given, values }) {
     const entity = parseQuotaEntity(given)
+    if (isReadDifferentlyByCli(entity))
+      throw new HttpError(
+        400,
+        'Omit the User: prefix, and use null instead of * for the default entity. If the name really is * or starts with User:, set its quota with kafka-configs.',
+      )
     const keys: readonly string[] = 'ip' in entity ? [ipQuotaKey] : clientQuotaKeys
     if (values.size === 0 || [...values.keys()].some(key => !keys.includes(key)))
       throw new HttpError(
@@ -68,6 +91,7 @@ const setQuotas = action({
         `Valid quotas for ${entityText(entity)} are ${abbreviatedList(keys, 9)}.`,
       )
     const [before] = await describeQuotas(context.client, toQuotaFilter(entity), true)
+    if (before === undefined) checkNewQuotaEntity(entity)
     const settings = [...values].map(([key, value]) => `${key}=${value}`)
     return {
       sentences: [...values].map(([key, value]) => {
@@ -100,7 +124,7 @@ const deleteQuotas = action({
       sentences: [
         `Deletes the quota ${abbreviatedList(keysToDelete, 9)} for ${entityText(entity)}.`,
       ],
-      command: equivalentCommand(context, 'quotas delete', keysToDelete, toCliOptions(entity)),
+      command: deleteCommand(context, entity, keysToDelete),
       unwanted: keysToDelete,
     }
   },
@@ -120,9 +144,14 @@ export const quotaRoutes = {
     permissions: () => [['describeConfigs', 'cluster']],
     async handle({ client, denialReason }, { search, ...page }) {
       const rows = (await describeQuotas(client, [], false))
-        .filter(({ entity }) => entityText(entity).toLowerCase().includes(search.toLowerCase()))
-        .flatMap(({ entity, values }) =>
-          Object.entries(values).map(([key, value]) => ({ entity, key, value })),
+        .flatMap(({ entity, values }) => {
+          const mistake = describeQuotaMistake(entity) ?? undefined
+          return Object.entries(values).map(([key, value]) => ({ entity, key, value, mistake }))
+        })
+        .filter(({ entity, key }) =>
+          [entityText(entity), key, quotaKinds.get(key)?.[0] ?? ''].some(each =>
+            each.toLowerCase().includes(search.toLowerCase()),
+          ),
         )
       return {
         ...paginate(rows, page),

@@ -1,8 +1,10 @@
 /** The console's routes that list, set and delete SCRAM credentials. */
 import { describeAcls, hasAuthorizer } from '@trimaran/admin/acls'
+import { checkNewUserName } from '@trimaran/admin/name-checks'
 import {
   deleteUser,
   describeUsers,
+  findDisabledMechanisms,
   isScramMechanism,
   scramIterations,
   setCredential,
@@ -10,8 +12,9 @@ import {
 import { userPrincipal } from '@trimaran/common'
 import { pluralize, abbreviatedList } from '@trimaran/diagnostics/format'
 import { scramMechanisms } from '@trimaran/protocol'
+import { findEntityNameMistake } from '@trimaran/protocol/acl-mistakes'
 import { equivalentCommand } from '../equivalent-command.ts'
-import { integer, oneOf, optional, paginate, paging, text, type Input } from '../input.ts'
+import { flag, integer, oneOf, optional, paginate, paging, text, type Input } from '../input.ts'
 import { HttpError } from '../http-error.ts'
 import { action, get } from '../route.ts'
 
@@ -21,6 +24,8 @@ const userFields = {
   password: optional(text({ bytesMax: 1024 })),
   mechanism: optional(oneOf('both', 'SCRAM-SHA-256', 'SCRAM-SHA-512'), 'both'),
   iterations: optional(integer(scramIterations), scramIterations.min),
+  /** Rejects the name of an existing user, instead of changing its password. */
+  isNew: flag(),
 }
 
 const selectMechanisms = ({ mechanism }: Input<typeof userFields>) =>
@@ -33,13 +38,18 @@ const setUser = action({
     const { name, mechanism, iterations } = input
     const mechanisms: readonly string[] = selectMechanisms(input)
     const [user] = await describeUsers(context.client, [name])
+    if (user === undefined) checkNewUserName(name)
+    else if (input.isNew)
+      throw new HttpError(409, `The user ${name} already exists. Change its password instead.`)
+    const disabled = await findDisabledMechanisms(context.client, selectMechanisms(input))
     const unchanged = user?.credentials.filter(each => !mechanisms.includes(each.mechanism)) ?? []
     return {
       sentences: [
-        `${name} ${user === undefined ? 'can authenticate with' : 'gets a new password for'} ${abbreviatedList(mechanisms)}.`,
+        `${name} ${user === undefined ? 'is added with a password for' : 'gets a new password for'} ${abbreviatedList(mechanisms)}.`,
         'The command reads the password from its standard input.',
       ],
       warnings: [
+        ...(disabled === null ? [] : [disabled.warning]),
         ...(user === undefined
           ? []
           : [
@@ -95,7 +105,13 @@ export const userRoutes = {
     permissions: () => [['describe', 'cluster']],
     async handle({ client, denialReason }, { search, ...page }) {
       const users = await describeUsers(client)
-      const rows = users.filter(({ name }) => name.toLowerCase().includes(search.toLowerCase()))
+      const rows = users
+        .filter(({ name, credentials }) =>
+          [name, ...credentials.map(each => each.mechanism)].some(each =>
+            each.toLowerCase().includes(search.toLowerCase()),
+          ),
+        )
+        .map(user => ({ ...user, mistake: findEntityNameMistake(user.name) ?? undefined }))
       return {
         ...paginate(rows, page),
         /** The reason why the user may not make changes, or null. */

@@ -6,6 +6,7 @@ import { SelectField, TextField, CheckboxGroup } from '../inputs.tsx'
 import {
   ActionDialog,
   Card,
+  Checkbox,
   type Column,
   Command,
   Empty,
@@ -17,10 +18,12 @@ import {
   Tag,
   UserText,
 } from '../kit/index.ts'
-import { useQuery } from '../location.ts'
+import { setQuery, useQuery } from '../location.ts'
 import { usePaged } from '../paged.tsx'
+import { Mistake } from './mistake.tsx'
 
 type Acl = ResponseOf<'acls'>['rows'][number]
+type MarkedAcl = Acl & { readonly mistake: string | null | undefined }
 
 const configs = ['describe-configs', 'alter-configs']
 const operationsByType = {
@@ -57,6 +60,23 @@ const NameField = (props: {
   readonly onChange: (value: string) => void
 }): VNode => <TextField placeholder="name or *" {...props} />
 
+interface ChoiceProps<T> {
+  readonly value: T
+  readonly onChange: (value: T) => void
+}
+
+const PermissionField = (props: ChoiceProps<'allow' | 'deny'>): VNode => (
+  <SelectField label="Permission" options={permissions} {...props} />
+)
+
+const PatternField = (props: ChoiceProps<'literal' | 'prefixed'>): VNode => (
+  <SelectField label="Pattern type" options={patterns} {...props} />
+)
+
+/** True for the names that the API may ask the user to confirm. */
+const isUnusual = (name: string): boolean =>
+  !/^(?:User:)?\*$/.test(name) && /[^\w.@/-]/.test(name.replace(/^User:/, ''))
+
 function AddAcl({ topic = '', onClose }: AddProps): VNode {
   const [permission, setPermission] = useState<'allow' | 'deny'>('allow')
   const [principal, setPrincipal] = useState('')
@@ -69,10 +89,14 @@ function AddAcl({ topic = '', onClose }: AddProps): VNode {
   const operations = available.filter(each => selected.includes(each))
   const isCluster = resourceType === 'cluster'
   const isComplete = principal !== '' && operations.length > 0 && (isCluster || resourceName !== '')
+  const [isExact, setExact] = useState(false)
+  const offersExact =
+    isUnusual(principal) || (!isCluster && resourceType !== 'topic' && isUnusual(resourceName))
   const input = {
+    exact: offersExact && isExact,
     permission,
     principal,
-    host: host || '*',
+    host: host.trim() || '*',
     resourceType,
     operations,
     ...(!isCluster && { resourceName, patternType }),
@@ -86,12 +110,7 @@ function AddAcl({ topic = '', onClose }: AddProps): VNode {
       onClose={onClose}
     >
       <div class="fields">
-        <SelectField
-          label="Permission"
-          value={permission}
-          options={permissions}
-          onChange={setPermission}
-        />
+        <PermissionField value={permission} onChange={setPermission} />
         <NameField label="User" value={principal} onChange={setPrincipal} />
         <TextField label="Host" placeholder="any" value={host} onChange={setHost} />
       </div>
@@ -103,15 +122,13 @@ function AddAcl({ topic = '', onClose }: AddProps): VNode {
           onChange={setType}
         />
         {!isCluster && <NameField label="Name" value={resourceName} onChange={setName} />}
-        {!isCluster && (
-          <SelectField
-            label="Pattern type"
-            value={patternType}
-            options={patterns}
-            onChange={setPattern}
-          />
-        )}
+        {!isCluster && <PatternField value={patternType} onChange={setPattern} />}
       </div>
+      {offersExact && (
+        <Checkbox checked={isExact} onChange={setExact}>
+          Exact names
+        </Checkbox>
+      )}
       <CheckboxGroup
         label="Operations"
         available={available}
@@ -130,8 +147,16 @@ const Resource = ({ resourceType, resourceName = '', patternType }: Acl): VNode 
   </>
 )
 
-const columns: Column<Acl>[] = [
-  { title: 'Resource', cell: row => <Resource {...row} /> },
+const columns: Column<MarkedAcl>[] = [
+  {
+    title: 'Resource',
+    cell: row => (
+      <>
+        <Resource {...row} />
+        <Mistake reason={row.mistake} />
+      </>
+    ),
+  },
   {
     title: 'User',
     cell: row =>
@@ -155,7 +180,7 @@ const columns: Column<Acl>[] = [
     title: 'Delete',
     hidesTitle: true,
     isNumber: true,
-    cell: row => (
+    cell: ({ mistake: _mistake, ...row }) => (
       <DialogButton label="Delete…" class="small">
         {close => (
           <ActionDialog
@@ -246,28 +271,36 @@ const noAuthorizer = (
  */
 export function Acls({ topic }: { readonly topic?: string }): VNode {
   const { search, page, filter, pager } = usePaged()
-  const query = useApi('acls', { topic, search, ...page }, { keepsPreviousData: true })
+  const user = useQuery('for', '')[0] || undefined
+  const query = useApi('acls', { topic, user, search, ...page }, { keepsPreviousData: true })
   const controls = (
     <>
+      {user !== undefined && (
+        <button type="button" onClick={() => setQuery({ for: null, from: null })}>
+          Show all ACLs
+        </button>
+      )}
       {filter('Filter ACLs')}
       <DialogButton label="Add ACL…" class="main" disabledReason={query.data?.whyNot}>
         {close => <AddAcl topic={topic} onClose={close} />}
       </DialogButton>
     </>
   )
+  const subject = topic ?? user
+  const note = user === undefined ? '' : `for ${user} or all users`
   const emptyTitle =
     search === ''
-      ? `No ACL${topic === undefined ? 's yet' : ` applies to ${topic}`}`
+      ? `No ACL${subject === undefined ? 's yet' : ` applies to ${subject}`}`
       : `No ACL matches "${search}"`
   return (
     <Loaded query={query}>
-      {({ rows, total, isEnabled }) =>
+      {({ rows, mistakes, total, isEnabled }) =>
         isEnabled ? (
           <div class="split">
-            <Card title={pluralize(total, 'ACL')} end={controls}>
+            <Card title={pluralize(total, 'ACL')} note={note} end={controls}>
               <Table
                 label="ACLs"
-                rows={rows}
+                rows={rows.map((row, index) => ({ ...row, mistake: mistakes[index] }))}
                 rowKey={row => JSON.stringify(row)}
                 columns={columns}
                 empty={<Empty title={emptyTitle} />}

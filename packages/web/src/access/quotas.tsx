@@ -1,8 +1,9 @@
+import { quotaKinds, quotaQuantity } from '@trimaran/common/setting-units'
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
 import { useApi, type ResponseOf } from '../api.ts'
 import { formatByteRate, pluralize } from '../format.ts'
-import { SelectField, parseNumberField, TextField } from '../inputs.tsx'
+import { byteRateOptions, SelectField, TextField, useNumberField } from '../inputs.tsx'
 import {
   ActionDialog,
   Card,
@@ -12,21 +13,17 @@ import {
   DialogButton,
   Table,
   Tag,
+  UserText,
 } from '../kit/index.ts'
 import { usePaged } from '../paged.tsx'
+import { Mistake } from './mistake.tsx'
 
 type Quota = ResponseOf<'quotas'>['rows'][number]
 
 const ipKey = 'connection_creation_rate'
-const megabyte = 1_000_000
-const kinds = new Map<string, readonly [name: string, unit: string]>([
-  ['producer_byte_rate', ['Produce', 'MB/s']],
-  ['consumer_byte_rate', ['Fetch', 'MB/s']],
-  ['request_percentage', ['Request time', '% of a thread']],
-  ['controller_mutation_rate', ['Partition mutations', 'per second']],
-  [ipKey, ['Connection creation', 'per second']],
-])
-const unitFactor = (key: string): number => (key.endsWith('byte_rate') ? megabyte : 1)
+const isByteRate = (key: string): boolean => quotaKinds.get(key)?.[1] === 'bytes/s'
+const unitLabel = (key: string): string =>
+  quotaKinds.get(key)?.[1] === 'percent' ? '% of a thread' : 'per second'
 
 const parseEntityName = (text: string): string | null | undefined =>
   text === '*' ? null : text || undefined
@@ -39,9 +36,12 @@ function SetQuota({
   readonly onClose: () => void
 }): VNode {
   const [key, setKey] = useState(quota?.key ?? 'producer_byte_rate')
-  const [amount, setAmount] = useState(
-    quota === undefined ? '' : String(quota.value / unitFactor(key)),
-  )
+  const limit = useNumberField({
+    ...quotaQuantity(key),
+    ...(isByteRate(key)
+      ? byteRateOptions('Limit, MB/s', quota?.value)
+      : { label: `Limit, ${unitLabel(key)}`, initial: String(quota?.value ?? '') }),
+  })
   const [user, setUser] = useState('')
   const [clientId, setClientId] = useState('')
   const [ip, setIp] = useState('')
@@ -50,7 +50,7 @@ function SetQuota({
     (key === ipKey
       ? { ip: parseEntityName(ip) }
       : { user: parseEntityName(user), 'client-id': parseEntityName(clientId) })
-  const value = parseNumberField(amount, unitFactor(key))
+  const { value } = limit
   const isComplete = value !== undefined && Object.values(entity).some(each => each !== undefined)
   const placeholder = '* for the default'
   return (
@@ -66,15 +66,11 @@ function SetQuota({
           <SelectField
             label="Quota"
             value={key}
-            options={[...kinds].map(([each, [name]]) => [each, name])}
+            options={[...quotaKinds].map(([each, [name]]) => [each, name])}
             onChange={setKey}
           />
         )}
-        <TextField
-          label={`Limit, ${kinds.get(key)?.[1] ?? key}`}
-          value={amount}
-          onChange={setAmount}
-        />
+        {limit.field}
       </div>
       {quota === undefined && (
         <div class="fields">
@@ -107,12 +103,20 @@ const columns: Column<Quota>[] = [
   nameColumn('User', 'user'),
   nameColumn('Client ID', 'client-id'),
   nameColumn('IP address', 'ip'),
-  { title: 'Quota', cell: row => kinds.get(row.key)?.[0] ?? row.key },
+  {
+    title: 'Quota',
+    cell: row => (
+      <>
+        {quotaKinds.get(row.key)?.[0] ?? <UserText>{row.key}</UserText>}
+        <Mistake reason={row.mistake} />
+      </>
+    ),
+  },
   {
     title: 'Limit per node',
     isNumber: true,
     cell: ({ key, value }) =>
-      unitFactor(key) === 1 ? `${value} ${kinds.get(key)?.[1] ?? ''}` : formatByteRate(value),
+      isByteRate(key) ? formatByteRate(value) : `${value} ${unitLabel(key)}`,
   },
   {
     title: 'Actions',

@@ -11,9 +11,11 @@ import {
   Loaded,
   DialogButton,
   Table,
+  UserText,
 } from '../kit/index.ts'
 import { href } from '../location.ts'
 import { usePaged } from '../paged.tsx'
+import { Mistake } from './mistake.tsx'
 
 const mechanisms = [
   ['both', 'both'],
@@ -35,8 +37,12 @@ function SetUser({
     <ActionDialog
       title={user === undefined ? 'Add a user' : `Change the password of ${user}`}
       action="actions/set-user"
-      input={name === '' || password === '' ? null : { name, password, mechanism }}
-      submitLabel="Set password"
+      input={
+        name === '' || password === ''
+          ? null
+          : { name, password, mechanism, isNew: user === undefined }
+      }
+      submitLabel={user === undefined ? 'Add user' : 'Set password'}
       onClose={onClose}
     >
       <div class="fields">
@@ -54,7 +60,15 @@ function SetUser({
 }
 
 const columns: Column<ResponseOf<'users'>['rows'][number]>[] = [
-  { title: 'Name', cell: row => row.name },
+  {
+    title: 'Name',
+    cell: row => (
+      <>
+        <UserText>{row.name}</UserText>
+        <Mistake reason={row.mistake} />
+      </>
+    ),
+  },
   {
     title: 'SCRAM credentials',
     cell: row =>
@@ -68,7 +82,7 @@ const columns: Column<ResponseOf<'users'>['rows'][number]>[] = [
     isNumber: true,
     cell: ({ name }) => (
       <>
-        <a class="button small" href={href(['access'], { search: `User:${name} `, user: name })}>
+        <a class="button small" href={href(['access'], { for: `User:${name}`, user: name })}>
           ACLs
         </a>{' '}
         <DialogButton label="Change password…" class="small">
