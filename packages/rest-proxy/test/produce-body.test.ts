@@ -19,7 +19,7 @@ const escaped = (text: string): string =>
     each => `\\u${each.charCodeAt(0).toString(16).padStart(4, '0')}`,
   )
 
-test('every way to write a value gives the same bytes', () => {
+test('every way to write a value gives the same bytes', async () => {
   const value = fc.jsonValue({ stringUnit: 'binary' })
   const property = fc.property(value, fc.constantFrom('', ' ', '\t', '\r\n'), (json, indent) => {
     const text = JSON.stringify(json, null, indent)
@@ -28,7 +28,7 @@ test('every way to write a value gives the same bytes', () => {
     for (const record of readProduceBody(Buffer.from(body)).records)
       expect(String(record.value)).toBe(JSON.stringify(json))
   })
-  fc.assert(property, options)
+  await fc.assert(property, options)
 })
 
 /** Returns the parsed text in an array, or null after an error of the expected class. */
@@ -41,7 +41,7 @@ function parseOrNull(read: () => string, expected: new () => Error): unknown[] |
   }
 }
 
-test('the scanner accepts exactly the texts that JSON.parse accepts', () => {
+test('the scanner accepts exactly the texts that JSON.parse accepts', async () => {
   const insertion = fc.constantFrom('', '\\u', '\\u00e9', ...'{}[]",:\\ \n-+.0e1Eunté\0')
   const property = fc.property(
     fc.json(),
@@ -56,7 +56,7 @@ test('the scanner accepts exactly the texts that JSON.parse accepts', () => {
       )
     },
   )
-  fc.assert(property, { ...options, numRuns: 5000 })
+  await fc.assert(property, { ...options, numRuns: 5000 })
 })
 
 test('numbers and the order of fields stay as written', () => {
