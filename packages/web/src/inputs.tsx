@@ -56,16 +56,6 @@ export function SelectField<T>({ label, value, options, onChange }: ListProps<T>
   )
 }
 
-/**
- * Parses a numeric field, returning undefined if it is empty. Non-numeric text is passed through,
- * so that the API's validation error names the field.
- */
-export function parseNumberField(text: string, factor = 1): number | undefined {
-  if (text.trim() === '') return undefined
-  const value = Number(text.replaceAll(/(?<=\d),(?=\d{3}\b)/g, '')) * factor
-  return Number.isFinite(value) ? (factor === 1 ? value : Math.round(value)) : (text as never)
-}
-
 interface NumberFieldOptions extends Quantity {
   readonly initial?: string
   readonly placeholder?: string

@@ -2,7 +2,7 @@ import { apis, errorCodes, type IncomingResponseOf } from '@trimaran/protocol'
 import { ignoredKeyWarnings } from '@trimaran/config/ignored-keys'
 import { printable } from '@trimaran/common/printable'
 import { formatKafkaError, type ClusterClient, type KafkaConnection } from '@trimaran/client'
-import { CliError, UsageError, parseSetting } from '@trimaran/common/tool'
+import { CliError, UsageError } from '@trimaran/common/tool'
 import { withClient } from '@trimaran/terminal/with-client'
 import { requireSuccess } from '@trimaran/admin/client'
 import { parseDeadLetterSettings } from '@trimaran/metadata'
@@ -14,6 +14,7 @@ import {
   printWarning,
   table,
 } from '@trimaran/terminal/output'
+import { parseConfigSetting } from '../program/config-setting.ts'
 import type { ClientCommandOptions } from '../program/options.ts'
 import { type RunningCommand, suggestedCommand } from '../program/suggested-command.ts'
 import {
@@ -142,7 +143,7 @@ export async function alter(
 ): Promise<void> {
   const resource = parseResource(kind, name)
   const settings = options.set
-    .map(text => parseSetting('--set', text))
+    .map(text => parseConfigSetting('--set', text))
     // Brokers accept only uppercase levels, whereas log.level is written in lowercase.
     .map(([key, value]) => [key, isLoggers(resource) ? value.toUpperCase() : value] as const)
   const configs = [...settings, ...options.delete.map(resetToDefault)]

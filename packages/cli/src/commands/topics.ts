@@ -3,7 +3,7 @@ import { leaderlessLines } from '@trimaran/diagnostics/leaderless'
 import { describeMirror } from '@trimaran/diagnostics/mirror-summary'
 import type { ClusterClient, TopicMetadata } from '@trimaran/client'
 import { deleteTopics } from '@trimaran/client/delete-topics'
-import { formatCount, CliError, UsageError, parseSetting } from '@trimaran/common/tool'
+import { formatCount, CliError, UsageError } from '@trimaran/common/tool'
 import type { Command } from 'commander'
 import {
   colouredCell,
@@ -19,6 +19,7 @@ import { nodeTimeoutMs } from '@trimaran/admin/query-all-nodes'
 import { findCorruptLeaders, findLeaderless } from './leaderless.ts'
 import { withClient } from '@trimaran/terminal/with-client'
 import { connectionArgsOf } from '../program/connection-args.ts'
+import { parseConfigSetting } from '../program/config-setting.ts'
 import type { ClientCommandOptions } from '../program/options.ts'
 import { createTopics, createPartitions, parseAssignment } from '@trimaran/admin/topics'
 import { reportOutcomes } from './outcomes.ts'
@@ -40,7 +41,7 @@ export async function create(names: readonly string[], options: CreateOptions): 
     )
   }
   const assignments = parseAssignment(replicaAssignment)
-  const configs = options.config.map(setting => parseSetting('--config', setting))
+  const configs = options.config.map(setting => parseConfigSetting('--config', setting))
   const requestedTopics = names.map(name => ({
     name,
     partitions,

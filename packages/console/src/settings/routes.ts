@@ -14,7 +14,7 @@ import type { KafkaConnection } from '@trimaran/client'
 import { isAuthorizationErrorCode } from '@trimaran/client/outcome'
 import { pluralize } from '@trimaran/diagnostics/format'
 import { equivalentCommand } from '../equivalent-command.ts'
-import { mapOf, nullable, oneOf, text, type Input } from '../input.ts'
+import { configValue, mapOf, nullable, oneOf, text, type Input } from '../input.ts'
 import { HttpError } from '../http-error.ts'
 import type { Permission, Operation } from '../permissions.ts'
 import { action, get, type RequestContext } from '../route.ts'
@@ -45,7 +45,7 @@ export interface SettingRow {
  */
 const ownerFields = { of: oneOf('topic', 'node'), name: text() }
 type Owner = Input<typeof ownerFields>
-const changeFields = { ...ownerFields, settings: mapOf(nullable(text({ mayBeEmpty: true }))) }
+const changeFields = { ...ownerFields, settings: mapOf(key => nullable(configValue(key))) }
 
 function toConfigResource({ of, name }: Owner): ConfigResource {
   if (of === 'topic') return topicResource(name)

@@ -11,7 +11,7 @@ import {
 } from '@trimaran/diagnostics/format'
 import { errorCodes } from '@trimaran/protocol'
 import { equivalentCommand } from '../equivalent-command.ts'
-import { integer, listOf, mapOf, optional, text, type Input } from '../input.ts'
+import { configValue, integer, listOf, mapOf, optional, text, type Input } from '../input.ts'
 import { HttpError } from '../http-error.ts'
 import type { Permission } from '../permissions.ts'
 import { action } from '../route.ts'
@@ -24,7 +24,7 @@ const newTopic = {
   topic: text(),
   partitions: optional(integer({ min: 1 })),
   replicationFactor: optional(integer({ min: 1, max: 0x7fff })),
-  settings: optional(mapOf(text({ mayBeEmpty: true })), new Map()),
+  settings: optional(mapOf(configValue), new Map()),
 }
 
 const buildTopicSpecs = ({ topic, settings, ...sizes }: Input<typeof newTopic>) => [

@@ -260,6 +260,10 @@ function describeBrokerKeys(
   const staticKeys = [
     ...brokerConfigs.keys(),
     ...authorizerKeys.filter(key => staticConfig.has(key)),
+    // Tools need these to find out whether a SCRAM user can authenticate.
+    ...staticConfig
+      .keys()
+      .filter(key => /^listener\.name\.[^.]+\.sasl\.enabled\.mechanisms$/.test(key)),
   ]
   const names = new Set(brokerId === null ? dynamic : [...staticKeys, ...dynamic])
   return [...names].toSorted().map(name => {

@@ -1,5 +1,10 @@
 /** Exports ACLs and quotas as a script of `trimaran acls` and `trimaran quotas` commands. */
 import { aclJson } from '@trimaran/admin/acl-text'
+import {
+  cliAclWording,
+  describeAclMistake,
+  describeQuotaMistake,
+} from '@trimaran/admin/name-checks'
 import { quotaEntityTypes, type Quotas } from '@trimaran/admin/quotas'
 import { printable, printableJson, printableShellQuote } from '@trimaran/common/printable'
 import { UsageError } from '@trimaran/common/tool'
@@ -69,6 +74,7 @@ function aclCommand(entry: Acl): string[] | null {
   const { permission, principal, operation, resourceType, resourceName: name, patternType } = acl
   if (!isUser(principal)) return null
   const command = ['acls', permission, principal, operation, `--host=${acl.host}`]
+  if (describeAclMistake(entry, cliAclWording) !== null) command.push('--exact')
   if (resourceType === 'cluster' && name === clusterResourceName) return [...command, '--cluster']
   if (!['topic', 'group', 'transactional-id'].includes(resourceType)) return null
   if (patternType === 'prefixed') return [...command, `--${resourceType}=${name}*`]
@@ -77,8 +83,8 @@ function aclCommand(entry: Acl): string[] | null {
 
 function quotaCommand({ entity, values }: Quotas): string[] | null {
   const names = Object.entries(entity)
-  // The command reads `*` as the default entity, and removes `User:` from a name.
-  if (names.some(([, name]) => name === '*') || entity.user?.startsWith(userPrefix)) return null
+  // The command rejects such a name, or reads it differently, as it does `*` and `User:alice`.
+  if (describeQuotaMistake(entity) !== null) return null
   // A vendor's entity type or key must not become another option of the command.
   if (names.some(([type]) => !quotaEntityTypes.some(each => each === type))) return null
   if (Object.keys(values).some(key => key.startsWith('-'))) return null

@@ -1,9 +1,10 @@
 /** The dialog that resets a consumer group's offsets. */
+import { parseQuantity } from '@trimaran/common/quantity'
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
 import { useApi, type PreviewOf } from '../api.ts'
 import { formatNumber, formatTimeZone } from '../format.ts'
-import { SelectField, parseNumberField, TextField } from '../inputs.tsx'
+import { problemHint, SelectField, TextField, useNumberField } from '../inputs.tsx'
 import { ActionDialog, Table } from '../kit/index.ts'
 
 const targets = [
@@ -22,12 +23,22 @@ interface ResetTarget {
   readonly value: string
 }
 
+const parseOffset = ({ target, value }: ResetTarget) =>
+  parseQuantity(
+    value,
+    target === 'by'
+      ? { label: 'Shift by', unit: 'count' }
+      : { label: 'Offset', unit: 'count', min: 0 },
+  )
+
 function toResetPosition({ target, value }: ResetTarget) {
   if (target === 'earliest' || target === 'latest') return { to: target }
   if (value.trim() === '') return null
-  if (target === 'by') return { by: parseNumberField(value) }
+  const offset = parseOffset({ target, value }).value
+  if (target !== 'time' && offset === undefined) return null
+  if (target === 'by') return { by: offset }
   return {
-    to: target === 'time' ? (new Date(value).toJSON() ?? value) : String(parseNumberField(value)),
+    to: target === 'time' ? (new Date(value).toJSON() ?? value) : String(offset),
   }
 }
 
@@ -57,6 +68,9 @@ function PositionFields({
           type={target === 'time' ? 'datetime-local' : 'text'}
           value={value}
           onChange={next => onChange({ target, value: next })}
+          hint={
+            target !== 'time' && value !== '' && problemHint(parseOffset({ target, value }).problem)
+          }
         />
       )}
     </div>
@@ -78,6 +92,14 @@ const NewOffsets = ({ offsets }: PreviewOf<'actions/reset-group'>): VNode => (
   </div>
 )
 
+const partitionOptions = {
+  label: 'Partition',
+  unit: 'id',
+  min: 0,
+  max: 0x7fffffff,
+  placeholder: 'all',
+} as const
+
 interface ResetProps {
   /** If omitted, the dialog lets the user choose among the topic's groups. */
   readonly group?: string
@@ -97,13 +119,14 @@ export function ResetGroup({ group: fixedGroup, topics, record, onClose }: Reset
   const groups = groupsQuery.data?.rows.map(row => row.id) ?? []
   const [chosen, setGroup] = useState(fixedGroup)
   const group = chosen ?? groups[0]
-  const [partition, setPartition] = useState(String(record?.partition ?? ''))
+  const initial = String(record?.partition ?? '')
+  const partition = useNumberField({ ...partitionOptions, initial })
   const [resetTarget, setResetTarget] = useState<ResetTarget>({
     target: record === undefined ? 'earliest' : 'offset',
     value: String(record?.offset ?? ''),
   })
-  const position = toResetPosition(resetTarget)
-  const scope = topic === undefined ? {} : { topic, partition: parseNumberField(partition) }
+  const position = topic === undefined || partition.isValid ? toResetPosition(resetTarget) : null
+  const scope = topic === undefined ? {} : { topic, partition: partition.value }
   return (
     <ActionDialog
       title={fixedGroup === undefined ? 'Reset offsets' : `Reset the offsets of ${fixedGroup}`}
@@ -134,14 +157,7 @@ export function ResetGroup({ group: fixedGroup, topics, record, onClose }: Reset
           ]}
           onChange={setTopic}
         />
-        {topic !== undefined && (
-          <TextField
-            label="Partition"
-            placeholder="all"
-            value={partition}
-            onChange={setPartition}
-          />
-        )}
+        {topic !== undefined && partition.field}
       </div>
       <PositionFields chosen={resetTarget} onChange={setResetTarget} />
     </ActionDialog>

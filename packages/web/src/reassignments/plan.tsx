@@ -1,13 +1,19 @@
 /** The dialogs that start a partition reassignment or a preferred leader election. */
+import { parseQuantity } from '@trimaran/common/quantity'
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
 import { useApi, useDebounced, type PreviewOf } from '../api.ts'
 import { formatSize, formatNumber } from '../format.ts'
-import { SelectField, parseNumberField, TextField, CheckboxGroup } from '../inputs.tsx'
-import { ActionDialog, SearchBox, Pager, Table, escapeInvisible } from '../kit/index.ts'
+import {
+  byteRateOptions,
+  SelectField,
+  useNumberField,
+  TextField,
+  CheckboxGroup,
+} from '../inputs.tsx'
+import { ActionDialog, Notice, SearchBox, Pager, Table, escapeInvisible } from '../kit/index.ts'
 import { navigateTo, href } from '../location.ts'
 
-export const megabyte = 1_000_000
 const limit = 100
 
 interface NodesProps {
@@ -52,10 +58,14 @@ const Changes = ({ changes, changeCount }: PreviewOf<'actions/move-partitions'>)
   </>
 )
 
-const Throttle = (props: {
-  readonly value: string
-  readonly onChange: (value: string) => void
-}): VNode => <TextField label="Throttle (MB/s per node)" placeholder="none" {...props} />
+const throttleOptions = { ...byteRateOptions('Throttle (MB/s per node)'), placeholder: 'none' }
+const factorOptions = {
+  label: 'Replication factor',
+  unit: 'count',
+  min: 1,
+  max: 1000,
+  placeholder: 'unchanged',
+} as const
 
 interface PlanProps {
   /** The initially selected topic. */
@@ -78,21 +88,23 @@ export function ReassignTopics({ topic, onClose }: PlanProps): VNode {
   const data = useChoices(searchText)
   const [topics, setTopics] = useState(topic === undefined ? [] : [topic])
   const [chosenNodes, setNodes] = useState<number[]>()
-  const [factor, setFactor] = useState('')
-  const [throttle, setThrottle] = useState('')
+  const factor = useNumberField(factorOptions)
+  const throttle = useNumberField(throttleOptions)
   const available = data?.topics.rows ?? []
   const nodes = (chosenNodes ?? data?.nodes ?? []).toSorted((a, b) => a - b)
   const input = {
     topics: topics.toSorted(),
     nodes,
-    replicationFactor: parseNumberField(factor),
-    throttle: parseNumberField(throttle, megabyte),
+    replicationFactor: factor.value,
+    throttle: throttle.value,
   }
   return (
     <ActionDialog
       title="Reassign partitions"
       action="actions/spread-topics"
-      input={topics.length > 0 && nodes.length > 0 ? input : null}
+      input={
+        topics.length > 0 && nodes.length > 0 && factor.isValid && throttle.isValid ? input : null
+      }
       submitLabel="Start reassignment"
       details={Changes}
       onDone={showReassignments}
@@ -126,13 +138,8 @@ export function ReassignTopics({ topic, onClose }: PlanProps): VNode {
         onChange={setNodes}
       />
       <div class="fields">
-        <TextField
-          label="Replication factor"
-          placeholder="unchanged"
-          value={factor}
-          onChange={setFactor}
-        />
-        <Throttle value={throttle} onChange={setThrottle} />
+        {factor.field}
+        {throttle.field}
       </div>
     </ActionDialog>
   )
@@ -188,19 +195,28 @@ function ReplicaInputs({ topic, edits, onChange }: InputsProps): VNode {
   )
 }
 
+const parseNodeIds = (text: string) =>
+  (text.match(/[^\s,]+/g) ?? []).map(each =>
+    parseQuantity(each, { label: 'A node ID', unit: 'id', min: 0, max: 0x7fffffff }),
+  )
+
 export function AssignManually({ topic: initialTopic, onClose }: PlanProps): VNode {
   const [searchText, setSearchText] = useState('')
   const names = useChoices(searchText)?.topics
   const [chosen, setTopic] = useState(initialTopic)
   const topic = chosen ?? names?.rows.find(name => !name.startsWith('__')) ?? names?.rows[0]
   const [edits, setEdits] = useState<Edits>({})
-  const [throttle, setThrottle] = useState('')
+  const throttle = useNumberField(throttleOptions)
   const moves = Object.entries(edits).flatMap(([partition, text]) => {
-    const replicas = text.split(/[\s,]+/).flatMap(each => parseNumberField(each) ?? [])
+    const replicas = parseNodeIds(text).flatMap(({ value }) => value ?? [])
     return topic === undefined || replicas.length === 0
       ? []
       : { topic, partition: Number(partition), replicas }
   })
+  const problem = Object.values(edits)
+    .flatMap(parseNodeIds)
+    .find(each => each.problem)?.problem
+  const isComplete = moves.length > 0 && problem === undefined && throttle.isValid
   const choose = (next: string | undefined): void => {
     setTopic(next)
     setEdits({})
@@ -214,7 +230,7 @@ export function AssignManually({ topic: initialTopic, onClose }: PlanProps): VNo
     <ActionDialog
       title="Assign replicas manually"
       action="actions/move-partitions"
-      input={moves.length === 0 ? null : { moves, throttle: parseNumberField(throttle, megabyte) }}
+      input={isComplete ? { moves, throttle: throttle.value } : null}
       submitLabel="Start reassignment"
       onDone={showReassignments}
       onClose={onClose}
@@ -230,11 +246,12 @@ export function AssignManually({ topic: initialTopic, onClose }: PlanProps): VNo
           options={available.map(name => [name, name])}
           onChange={choose}
         />
-        <Throttle value={throttle} onChange={setThrottle} />
+        {throttle.field}
       </div>
       {topic !== undefined && (
         <ReplicaInputs key={topic} topic={topic} edits={edits} onChange={setEdits} />
       )}
+      {problem !== undefined && <Notice tone="bad">{problem}</Notice>}
     </ActionDialog>
   )
 }

@@ -1,6 +1,5 @@
 /** The Reassignments screen: reassignments in progress, replica distribution and leader balance. */
 import type { VNode } from 'preact'
-import { useState } from 'preact/hooks'
 import { useApi, type ResponseOf, type InputOf } from '../api.ts'
 import {
   formatSize,
@@ -12,7 +11,7 @@ import {
   joinWithAnd,
   unknownText,
 } from '../format.ts'
-import { parseNumberField, TextField } from '../inputs.tsx'
+import { byteRateOptions, useNumberField } from '../inputs.tsx'
 import {
   ActionDialog,
   Card,
@@ -29,7 +28,7 @@ import {
 } from '../kit/index.ts'
 import { href, setQuery, useQuery } from '../location.ts'
 import { usePaged } from '../paged.tsx'
-import { AssignManually, ElectPreferred, megabyte, Replicas, ReassignTopics } from './plan.tsx'
+import { AssignManually, ElectPreferred, Replicas, ReassignTopics } from './plan.tsx'
 
 type Status = ResponseOf<'moves'>
 type ReassignmentRow = Status['rows'][number]
@@ -61,17 +60,20 @@ function ChangeThrottle({
   readonly currentRate: number | undefined
   readonly onClose: () => void
 }): VNode {
-  const [text, setText] = useState(currentRate === undefined ? '' : String(currentRate / megabyte))
-  const throttle = parseNumberField(text, megabyte) ?? null
+  const rate = useNumberField({
+    ...byteRateOptions('MB/s per node', currentRate),
+    placeholder: 'none',
+  })
+  const throttle = rate.value ?? null
   return (
     <ActionDialog
       title="Reassignment throttle"
       action="actions/throttle-moves"
-      input={{ throttle }}
-      submitLabel={throttle === null ? 'Remove throttle' : 'Set throttle'}
+      input={rate.isValid ? { throttle } : null}
+      submitLabel={throttle === null && rate.isValid ? 'Remove throttle' : 'Set throttle'}
       onClose={onClose}
     >
-      <TextField label="MB/s per node" placeholder="none" value={text} onChange={setText} />
+      {rate.field}
     </ActionDialog>
   )
 }

@@ -1,11 +1,11 @@
 /** Dialogs that produce and delete records. */
+import { parseQuantity } from '@trimaran/common/quantity'
 import type { RecordDetail } from '@trimaran/console/records/one-record'
 import type { Excerpt } from '@trimaran/console/records/rows'
 import { signal } from '@preact/signals'
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
 import { ActionDialog, Checkbox, SegmentedControl, Field } from '../kit/index.ts'
-import { wholeNumber } from './search-options.ts'
 import { decodeBase64 } from './json-layout.ts'
 
 /** Incremented after each change, which reloads the record list. */
@@ -133,9 +133,12 @@ function DraftFields({
   )
 }
 
+const parseCount = (text: string, label = '') =>
+  parseQuantity(text, { label, unit: 'count', min: 0 })
+
 /** Returns undefined for an empty field, and null for text that is not a whole number. */
 const numberIn = (text: string): number | undefined | null =>
-  text.trim() === '' ? undefined : (wholeNumber(text.replaceAll(/[,\s]/g, '')) ?? null)
+  text.trim() === '' ? undefined : (parseCount(text).value ?? null)
 
 interface NumberProps {
   readonly label: string
@@ -145,7 +148,7 @@ interface NumberProps {
 }
 
 const NumberField = ({ label, placeholder, text, onChange }: NumberProps): VNode => (
-  <Field label={label} hint={numberIn(text) === null && 'This must be a whole number.'}>
+  <Field label={label} hint={numberIn(text) === null && parseCount(text, label).problem}>
     <input
       inputMode="numeric"
       placeholder={placeholder}

@@ -1,6 +1,7 @@
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
 import { pluralize } from '../format.ts'
+import { useNumberField } from '../inputs.tsx'
 import { ActionDialog, Field, Notice } from '../kit/index.ts'
 import { navigateTo, href } from '../location.ts'
 
@@ -8,33 +9,18 @@ interface ClosableProps {
   readonly onClose: () => void
 }
 
-interface CountProps {
-  readonly label: string
-  readonly value: string
-  readonly placeholder?: string
-  readonly onChange: (value: string) => void
-}
-
-const CountField = ({ label, value, placeholder, onChange }: CountProps): VNode => (
-  <Field label={label}>
-    <input
-      inputmode="numeric"
-      autocomplete="off"
-      value={value}
-      placeholder={placeholder}
-      onInput={event => onChange(event.currentTarget.value)}
-    />
-  </Field>
-)
-
-/** Non-numeric text is sent as 0, which the API rejects with a validation message. */
-const parseCount = (text: string): number | undefined =>
-  text.trim() === '' ? undefined : Number(text) || 0
+const count = { unit: 'count', min: 1, max: 0x7fffffff } as const
 
 export function CreateTopic({ onClose }: ClosableProps): VNode {
   const [name, setName] = useState('')
-  const [partitions, setPartitions] = useState('')
-  const [replicas, setReplicas] = useState('')
+  const placeholder = 'cluster default'
+  const partitions = useNumberField({ ...count, label: 'Partitions', placeholder })
+  const replicas = useNumberField({
+    ...count,
+    label: 'Replication factor',
+    max: 0x7fff,
+    placeholder,
+  })
   const [text, setText] = useState('')
   const lines = text
     .split('\n')
@@ -50,15 +36,19 @@ export function CreateTopic({ onClose }: ClosableProps): VNode {
   const topic = name.trim()
   const input = {
     topic,
-    partitions: parseCount(partitions),
-    replicationFactor: parseCount(replicas),
+    partitions: partitions.value,
+    replicationFactor: replicas.value,
     settings,
   }
   return (
     <ActionDialog
       title="Create a topic"
       action="actions/create-topic"
-      input={topic === '' || invalidLine !== undefined ? null : input}
+      input={
+        topic !== '' && invalidLine === undefined && partitions.isValid && replicas.isValid
+          ? input
+          : null
+      }
       submitLabel="Create topic"
       onDone={() => navigateTo(href(['topics', topic]))}
       onClose={onClose}
@@ -72,24 +62,14 @@ export function CreateTopic({ onClose }: ClosableProps): VNode {
         />
       </Field>
       <div class="fields">
-        <CountField
-          label="Partitions"
-          placeholder="cluster default"
-          value={partitions}
-          onChange={setPartitions}
-        />
-        <CountField
-          label="Replication factor"
-          placeholder="cluster default"
-          value={replicas}
-          onChange={setReplicas}
-        />
+        {partitions.field}
+        {replicas.field}
       </div>
       <Field label="Settings" hint="One key=value per line.">
         <textarea
           rows={2}
           spellcheck={false}
-          placeholder="retention.ms=86400000"
+          placeholder="retention.ms=2d"
           value={text}
           onInput={event => setText(event.currentTarget.value)}
         />
@@ -107,10 +87,12 @@ interface AddPartitionsProps extends ClosableProps {
 }
 
 export function AddPartitions({ topics, onClose, onDone = () => {} }: AddPartitionsProps): VNode {
-  const [total, setTotal] = useState(
-    String(Math.max(...topics.map(each => each.partitionCount)) + 1),
-  )
-  const partitions = parseCount(total)
+  const initial = String(Math.max(...topics.map(each => each.partitionCount)) + 1)
+  const { value: partitions, field } = useNumberField({
+    ...count,
+    label: 'Total partitions',
+    initial,
+  })
   return (
     <ActionDialog
       title={`Add partitions to ${topics.length === 1 ? topics[0]?.name : pluralize(topics.length, 'topic')}`}
@@ -122,7 +104,7 @@ export function AddPartitions({ topics, onClose, onDone = () => {} }: AddPartiti
       onDone={onDone}
       onClose={onClose}
     >
-      <CountField label="Total partitions" value={total} onChange={setTotal} />
+      {field}
     </ActionDialog>
   )
 }

@@ -198,6 +198,7 @@ const cases: [action: string, input: object, prepare?: () => Promise<unknown>][]
       patternType: 'prefixed',
       operations: ['read', 'describe-configs'],
       host: '::1',
+      exact: true,
     },
   ],
   [
