@@ -226,6 +226,7 @@ async function following(input: object) {
       .slice(1, -1)
       .map(line => JSON.parse(line))
   return {
+    begin: () => (text.includes('\n') ? JSON.parse(text.split('\n')[0]) : undefined),
     rows: () => lines().flatMap(line => line.rows),
     skipped: () => lines().reduce((sum, line) => sum + line.skipped, 0),
   }
@@ -255,6 +256,33 @@ test('following is limited to 200 records and 4 MB per second, counts skipped re
     return few.rows().length > 0
   }
   await expect.poll(isFound, { timeout: 10_000, interval: 200 }).toBe(true)
+})
+
+test('a time range excludes records with other timestamps between its offsets', async () => {
+  await cluster.createTopic({ name: 'late', partitions: 1 })
+  const timesMs = [startMs, startMs - 3 * 86_400_000, startMs]
+  const records = timesMs.map((timestampMs, at) => ({ value: Buffer.from(`${at}`), timestampMs }))
+  await store('late', 0, encodeBatch({ records }))
+  const range = { topic: 'late', sinceMs: startMs - 1000 }
+  expect(valuesOf(await read('records', range))).toEqual(['2', '0'])
+  const { text } = await read('records/export', { ...range, format: 'jsonl' })
+  expect(
+    text
+      .trimEnd()
+      .split('\n')
+      .map(line => JSON.parse(line).value),
+  ).toEqual(['0', '2'])
+})
+
+test('a resumed tail catches up on more records than its rate limit allows at once', async () => {
+  await cluster.createTopic({ name: 'paused', partitions: 1, records: [{ value: 'old' }] })
+  const first = await following({ topic: 'paused' })
+  await expect.poll(first.begin).toBeDefined()
+  const values = Array.from({ length: 300 }, (_, at) => `${at}`)
+  await store('paused', 0, batchOf(...values))
+  const resumed = await following({ topic: 'paused', cursor: first.begin().cursor })
+  await expect.poll(() => valuesOf({ rows: resumed.rows() }), { timeout: 10_000 }).toEqual(values)
+  expect(resumed.skipped()).toBe(0)
 })
 
 const shell = (command: string) =>

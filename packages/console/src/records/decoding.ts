@@ -27,6 +27,7 @@ import {
 import {
   decoderInput,
   type Frame,
+  idPrefixBytes,
   parseFrame,
   type RecordPart as Part,
 } from '@trimaran/schema/wire-format'
@@ -47,7 +48,17 @@ interface Unframed {
   readonly payload: Buffer
 }
 
-type SchemaLoader = (name: SchemaName) => Promise<Schema>
+interface SchemaLoader {
+  schema(name: SchemaName): Promise<Schema>
+  subjectsOf(id: string): Promise<string[]>
+}
+
+/**
+ * A 64-bit integer, which is a common key type, also starts with 0, and its next four bytes can
+ * equal the ID of an unrelated schema.
+ */
+const mayBeLong = ({ indexes, payload }: Frame): boolean =>
+  indexes === null && idPrefixBytes + payload.length === 8
 
 /**
  * Any binary value that starts with 0 looks like a schema ID, so limit the number and duration of
@@ -68,6 +79,8 @@ export class RecordDecoder {
   readonly #topic: string
   readonly #topicSchemas: Readonly<Record<Part, Schema>>
   readonly #referencedSchemas = new Map<string, Schema>()
+  /** The subjects of the schema IDs that 8-byte keys and values appear to reference. */
+  readonly #subjectsById = new Map<string, readonly string[]>()
   #lookupMs = 0
 
   private constructor(load: SchemaLoader, topic: string, key: Schema, value: Schema) {
@@ -81,9 +94,12 @@ export class RecordDecoder {
     topic: string,
     builtInRegistry: RegistryTransport | null = null,
   ): Promise<RecordDecoder> {
-    const load: SchemaLoader = name => schemas.get(name, builtInRegistry)
+    const load: SchemaLoader = {
+      schema: name => schemas.get(name, builtInRegistry),
+      subjectsOf: id => schemas.subjectsOf(id, builtInRegistry),
+    }
     const loadTopicSchema = (part: Part): Promise<Schema> =>
-      load({ by: 'subject', name: `${topic}-${part}` })
+      load.schema({ by: 'subject', name: `${topic}-${part}` })
     return new RecordDecoder(
       load,
       topic,
@@ -99,9 +115,8 @@ export class RecordDecoder {
   toFilterRecord(partition: number, record: StoredRecord): FilterRecord | Promise<FilterRecord> {
     const keyFrame = parseFrame(record, 'key')
     const valueFrame = parseFrame(record, 'value')
-    const unknown = this.#schemaToLookUp(keyFrame) ?? this.#schemaToLookUp(valueFrame)
-    if (unknown !== null)
-      return this.#lookUp(unknown).then(() => this.toFilterRecord(partition, record))
+    const lookup = this.#lookUp(keyFrame) ?? this.#lookUp(valueFrame)
+    if (lookup !== null) return lookup.then(() => this.toFilterRecord(partition, record))
     return {
       partition,
       offset: record.offset,
@@ -116,17 +131,36 @@ export class RecordDecoder {
     }
   }
 
-  #schemaToLookUp(frame: Frame | null): SchemaName | null {
-    if (frame === null || this.#referencedSchemas.has(frame.name.name)) return null
-    return this.#referencedSchemas.size < lookupsMax && this.#lookupMs < lookupMsMax
-      ? frame.name
+  /** Starts the next lookup that a frame needs. Returns null if none is needed or allowed. */
+  #lookUp(frame: Frame | null): Promise<void> | null {
+    if (frame === null || this.#lookupMs >= lookupMsMax) return null
+    const { name } = frame.name
+    const schema = this.#referencedSchemas.get(name)
+    if (schema === undefined)
+      return this.#referencedSchemas.size < lookupsMax
+        ? this.#store(this.#referencedSchemas, name, this.#load.schema(frame.name))
+        : null
+    return schema.format !== 'none' && mayBeLong(frame) && !this.#subjectsById.has(name)
+      ? this.#store(this.#subjectsById, name, this.#load.subjectsOf(name))
       : null
   }
 
-  async #lookUp(name: SchemaName): Promise<void> {
+  async #store<T>(results: Map<string, T>, name: string, lookup: Promise<T>): Promise<void> {
     const startMs = performance.now()
-    this.#referencedSchemas.set(name.name, await this.#load(name))
+    results.set(name, await lookup)
     this.#lookupMs += performance.now() - startMs
+  }
+
+  /**
+   * Decides whether eight bytes are a schema ID with data rather than a 64-bit integer. The schema
+   * must not belong only to other topics. If its subjects name no topic, it must fit the data.
+   */
+  #isFramedDespiteLength(schema: Schema, frame: Frame, part: Part): boolean {
+    if (schema.format === 'none') return false
+    const subjects = this.#subjectsById.get(frame.name.name) ?? []
+    if (subjects.includes(`${this.#topic}-${part}`)) return true
+    if (subjects.length > 0 && subjects.every(each => /-(?:key|value)$/.test(each))) return false
+    return decode(schema, frame).problem === null
   }
 
   #decodeContent(record: StoredRecord, part: Part, frame: Frame | null): Content | null {
@@ -137,10 +171,9 @@ export class RecordDecoder {
     const fallback = this.#topicSchemas[part]
     const referenced = frame && (this.#referencedSchemas.get(frame.name.name) ?? notLookedUp)
     if (referenced !== null && frame !== null) {
-      // A 64-bit integer, which is a common key type, also starts with 0. So if the ID resolves to
-      // no schema, do not treat an 8-byte value as having a schema ID prefix.
-      const isLong = bytes.length === 8 && frame.indexes === null
-      const isFramed = referenced.format !== 'none' || (isAbsent(fallback) && !isLong)
+      const isFramed = mayBeLong(frame)
+        ? this.#isFramedDespiteLength(referenced, frame, part)
+        : referenced.format !== 'none' || isAbsent(fallback)
       if (isFramed) return new Content(bytes, () => decode(referenced, frame))
     }
     if (isAbsent(fallback)) return new Content(bytes)

@@ -19,6 +19,7 @@ import {
   resolveRange,
   parseCursor,
   rangeFields,
+  timeZoneField,
 } from './range.ts'
 import { Matcher, openDecoder, type Column } from './rows.ts'
 import { Scan } from './scan.ts'
@@ -30,8 +31,9 @@ const exportRowsMax = 100_000
 export const exportFields = {
   ...rangeFields,
   filter: filterField,
+  timeZone: timeZoneField,
   format: oneOf('jsonl', 'csv'),
-  /** The cursor of a search. If set, only the range that the search covered is exported. */
+  /** The cursor of a search or a tail. If set, only the range that it covered is exported. */
   found: cursorField,
   limit: optional(integer({ min: 1, max: exportRowsMax }), exportRowsMax),
 }
@@ -54,7 +56,7 @@ export async function* exportRecords(
   budget = searchBudget,
 ): AsyncGenerator<ExportLine> {
   const { topic, format } = input
-  const matcher = new Matcher(input.filter)
+  const matcher = new Matcher(input)
   const log = await openForReading(context, topic)
   const range = await resolveRange(log, remainingRange(input), false)
   const formatExportLine = (scanned: ScannedRecord, filterRecord: FilterRecord): string | null => {
@@ -121,9 +123,11 @@ function remainingRange(input: Input<typeof exportFields>): Input<typeof rangeFi
  * the first character.
  */
 const formulaStart = /^(?:[\t\r\n]|\s*[=+\-@＝＋－＠])/
+/** A negative number is not a formula, and an apostrophe would turn it into text. */
+const negativeNumber = /^-\d+(?:\.\d+)?(?:e[+-]?\d+)?$/i
 
 const escapeCell = (text: string): string =>
-  `${formulaStart.test(text) ? "'" : ''}${printableLines(text)}`
+  `${formulaStart.test(text) && !negativeNumber.test(text) ? "'" : ''}${printableLines(text)}`
 
 export const csvLine = (fields: readonly string[]): string =>
   stringify([fields.map(escapeCell)], {

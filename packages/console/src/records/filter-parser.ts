@@ -40,7 +40,7 @@ export type Condition =
   | { readonly kind: 'and' | 'or'; readonly parts: readonly Condition[] }
   | { readonly kind: 'not'; readonly part: Condition }
   | { readonly kind: 'exists'; readonly path: Path }
-  /** Matches text anywhere in the key, the value or a header. */
+  /** Matches text anywhere in the key, the value, or the name or value of a header. */
   | { readonly kind: 'anywhere'; readonly text: string }
   | Comparison
 
@@ -61,13 +61,54 @@ const operatorPattern = /==|!=|<=|>=|[=<>]|contains(?![\p{L}\p{N}_])/iuy
  */
 const filterSyntax = /^\s*["']|[=<>]|\s(?:contains|exists)\b|^[\s(]*(?:key|value|headers)[.[]/i
 
-/** Returns null for an empty filter, which every record matches. @throws FilterError */
-export function parseFilter(text: string): Condition | null {
+/** A date and time separated by a space, as the record list shows them. */
+const spacedTimePattern = /\d{4}-\d\d-\d\d \d\d:[^\s()]+/y
+/** An error message repeats the filter in quotes only up to this length. */
+const quotedLengthMax = 80
+
+/**
+ * Returns null for an empty filter, which every record matches. Times without an offset are read in
+ * `timeZone`, so that a filter means the same on every node, whatever the node's own zone is.
+ * @throws FilterError
+ */
+export function parseFilter(text: string, timeZone = 'UTC'): Condition | null {
   if (text.length > filterLengthMax)
     throw new FilterError(`A filter must not exceed ${filterLengthMax} characters.`)
   if (text.trim() === '') return null
   if (!filterSyntax.test(text)) return { kind: 'anywhere', text: text.trim() }
-  return new Parser(text).parseAll()
+  return new Parser(text, timeZone).parseAll()
+}
+
+/** Parses a date, a date and time, or a time of the current day. Returns null for other text. */
+function parseTime(text: string, timeZone: string): number | null {
+  const isTimeOfDay = /^\d\d:/.test(text)
+  const dateTime = isTimeOfDay ? `${currentDateIn(timeZone).toString()}T${text}` : text
+  const utcMs = parseTimestamp(dateTime, 'utc')
+  const hasOffset = /[Z+-]/.test(dateTime.slice('2026-12-01'.length))
+  if (utcMs === null || hasOffset) return utcMs
+  return Temporal.Instant.fromEpochMilliseconds(utcMs)
+    .toZonedDateTimeISO('UTC')
+    .toPlainDateTime()
+    .toZonedDateTime(requireTimeZone(timeZone)).epochMilliseconds
+}
+
+const currentDateIn = (timeZone: string): Temporal.PlainDate =>
+  Temporal.Now.plainDateISO(requireTimeZone(timeZone))
+
+function requireTimeZone(timeZone: string): string {
+  try {
+    return Temporal.Now.zonedDateTimeISO(timeZone).timeZoneId
+  } catch {
+    throw new FilterError(
+      `The time zone “${timeZone}” is unknown. Add an offset to the time, as in 2026-12-01T10:00+01:00.`,
+    )
+  }
+}
+
+/** Explains how to search for text that was taken for a condition. */
+function quotingAdvice(text: string): string {
+  const quoted = text.includes('"') && !text.includes("'") ? `'${text}'` : JSON.stringify(text)
+  return `To search for this text itself, put it in quotes${text.length > quotedLengthMax ? '.' : `: ${quoted}`}`
 }
 
 /** Formats a path in the syntax that `parseFilter` accepts. */
@@ -83,10 +124,12 @@ export function pathText({ root, steps }: Path): string {
 
 class Parser {
   readonly #text: string
+  readonly #timeZone: string
   #position = 0
 
-  constructor(text: string) {
+  constructor(text: string, timeZone: string) {
     this.#text = text
+    this.#timeZone = timeZone
   }
 
   parseAll(): Condition {
@@ -160,11 +203,12 @@ class Parser {
   #literalFor({ root }: Path): Literal {
     this.#skipSpace()
     const start = this.#position
-    const literal = this.#literal()
+    const spacedTime = root === 'time' ? this.#take(spacedTimePattern) : null
+    const literal: Literal =
+      spacedTime === null ? this.#literal() : { type: 'string', text: spacedTime }
     if (literal.type === 'number' || root === 'key' || root === 'value' || root === 'headers')
       return literal
-    // A filter must mean the same on every node, whatever the node's time zone is.
-    const timeMs = root === 'time' ? parseTimestamp(literal.text, 'utc') : null
+    const timeMs = root === 'time' ? parseTime(literal.text, this.#timeZone) : null
     if (timeMs !== null) return { type: 'number', text: String(timeMs) }
     this.#position = start
     return this.#fail(root === 'time' ? 'a time such as 2026-12-01T10:00' : 'a number')
@@ -223,6 +267,8 @@ class Parser {
       rest === ''
         ? 'at the end'
         : `at character ${this.#position + 1}, before “${rest.slice(0, 20)}”`
-    throw new FilterError(`Invalid filter ${location}: expected ${expected}.`)
+    throw new FilterError(
+      `Invalid filter ${location}: expected ${expected}. ${quotingAdvice(this.#text.trim())}`,
+    )
   }
 }

@@ -37,7 +37,8 @@ export function compileFilter(condition: Condition | null): Filter {
       const { text } = condition
       const bytes = Buffer.from(text)
       const has = (content: Content | null): boolean => content?.includes(text, bytes) === true
-      return ({ key, value, headers }) => has(key) || has(value) || headers.some(h => has(h.value))
+      return ({ key, value, headers }) =>
+        has(key) || has(value) || headers.some(h => h.name.includes(text) || has(h.value))
     }
     case 'compare':
       return compileComparison(condition)

@@ -3,24 +3,40 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { TokenBucket } from '@trimaran/common'
+import { pluralize } from '@trimaran/diagnostics/format'
 import type { Input } from '../input.ts'
 import type { RequestContext } from '../route.ts'
 import type { ScanRange } from './partition-reader.ts'
-import { selectionFields, filterField, unreadableMessages } from './range.ts'
+import {
+  cursorField,
+  encodeCursor,
+  filterField,
+  parseCursor,
+  selectionFields,
+  timeZoneField,
+  unreadableMessages,
+} from './range.ts'
 import { Matcher, openDecoder, type Column, type RecordRow } from './rows.ts'
 import { Scan } from './scan.ts'
 import { searchBudget } from './search.ts'
 import {
   openForReading,
+  topicRecreated,
   type PartitionOffsets,
   type TopicReader,
   type ReadError,
 } from './topic-log.ts'
 
-export const followFields = { ...selectionFields, filter: filterField }
+export const followFields = {
+  ...selectionFields,
+  filter: filterField,
+  timeZone: timeZoneField,
+  cursor: cursorField,
+}
 
+/** Repeat the request with the last line's `cursor` to continue after an interruption. */
 export type FollowLine =
-  | { readonly kind: 'begin'; readonly columns: readonly Column[] }
+  | { readonly kind: 'begin'; readonly columns: readonly Column[]; readonly cursor: string }
   | {
       readonly kind: 'rows'
       /** The oldest row comes first. */
@@ -34,10 +50,16 @@ export type FollowLine =
       /** Messages about partitions that are currently unreadable. */
       readonly unread: readonly string[]
       readonly notices: readonly string[]
+      readonly cursor: string
     }
 
 const rowsPerSecond = 200
 const bytesPerSecond = 4_000_000
+/**
+ * A resumed tail skips nothing for this long. At `rowsPerSecond`, that is enough for the 2,000 rows
+ * that the page keeps.
+ */
+const catchUpMs = 10_000
 const pollEveryMs = 500
 const pollMsMax = 1000
 /**
@@ -50,11 +72,11 @@ export async function* follow(
   context: RequestContext,
   input: Input<typeof followFields>,
 ): AsyncGenerator<FollowLine> {
-  const matcher = new Matcher(input.filter)
+  const matcher = new Matcher(input)
   const log = await openForReading(context, input.topic)
   const tail = new Tail(context, input, log, matcher)
-  await tail.poll()
-  yield { kind: 'begin', columns: matcher.columns }
+  if (input.cursor === undefined) await tail.poll()
+  yield { kind: 'begin', columns: matcher.columns, cursor: tail.cursor }
   let refreshedMs = performance.now()
   let lastErrors = ''
   for (;;) {
@@ -76,11 +98,12 @@ class Tail {
   readonly #log: TopicReader
   readonly #matcher: Matcher
   /**
-   * The initial partitions, which are tailed from their end. Partitions added later are read from
-   * their start.
+   * For each partition, the offset where the tail began and the next one to read. An initial
+   * partition is tailed from its end, and is null until its leader has reported that. Partitions
+   * that are added later are read from their start.
    */
-  readonly #initialPartitions: ReadonlySet<number>
-  readonly #positions = new Map<number, number>()
+  readonly #progress = new Map<number, { from: number; position: number } | null>()
+  readonly #catchUpUntilMs: number = 0
   readonly #rows = new TokenBucket(rowsPerSecond, rowsPerSecond, performance.now())
   readonly #bytes = new TokenBucket(bytesPerSecond, bytesPerSecond, performance.now())
 
@@ -94,22 +117,52 @@ class Tail {
     this.#input = input
     this.#log = log
     this.#matcher = matcher
-    this.#initialPartitions = new Set(log.partitions(input.partitions))
+    if (input.cursor === undefined) {
+      for (const partition of log.partitions(input.partitions)) this.#progress.set(partition, null)
+      return
+    }
+    const { topicId, spans } = parseCursor(input.cursor)
+    if (topicId !== log.id) throw topicRecreated(log.name)
+    for (const { partition, from, position, to } of spans)
+      this.#progress.set(partition, position < to ? null : { from, position })
+    this.#catchUpUntilMs = performance.now() + catchUpMs
+  }
+
+  /**
+   * Has the format of a search's cursor, so that an export can cover the same offsets. A span ends
+   * at its read position, except that an unread offset marks a partition whose end is unknown.
+   */
+  get cursor(): string {
+    const spans = Array.from(this.#progress, ([partition, progress]) =>
+      progress === null
+        ? { partition, from: 0, position: 0, to: 1 }
+        : { partition, ...progress, to: progress.position },
+    )
+    return encodeCursor({ topicId: this.#log.id, isBackward: false, spans })
+  }
+
+  #moveTo(partition: number, position: number): void {
+    // A truncation can move the end of the log to before the offset where the tail began.
+    const from = Math.min(this.#progress.get(partition)?.from ?? position, position)
+    this.#progress.set(partition, { from, position })
   }
 
   async poll(): Promise<Extract<FollowLine, { kind: 'rows' }>> {
     const { partitions, committed, topic } = this.#input
     const spans: [ScanRange, PartitionOffsets][] = []
     const unread: [number, ReadError][] = []
+    let removed = 0
     for (const [partition, bounds] of await this.#log.bounds(this.#log.partitions(partitions))) {
       if ('why' in bounds) {
         unread.push([partition, bounds])
         continue
       }
       const to = committed ? bounds.stable : bounds.end
-      const from =
-        this.#positions.get(partition) ?? (this.#initialPartitions.has(partition) ? to : 0)
-      this.#positions.set(partition, to)
+      const progress = this.#progress.get(partition)
+      const position = progress === null ? to : (progress?.position ?? 0)
+      const from = Math.min(Math.max(position, bounds.start), to)
+      removed += Math.max(0, from - position)
+      this.#moveTo(partition, from)
       if (from < to) spans.push([{ partition, from, position: from, to }, bounds])
     }
     const matcher = this.#matcher
@@ -133,11 +186,15 @@ class Tail {
     // Keep the position of unreadable partitions, so that their records are read once the leader
     // responds again.
     const failed = new Map(scan.unreadable)
+    const isCatchingUp = performance.now() < this.#catchUpUntilMs
     let skipped = 0
     for (const { partition, position, to } of scan.spans) {
-      if (failed.has(partition)) this.#positions.set(partition, position)
-      else skipped += to - position
+      const next = isCatchingUp || failed.has(partition) ? position : to
+      this.#moveTo(partition, next)
+      skipped += next - position
     }
+    if (removed > 0)
+      scan.notice(`Retention or a deletion removed up to ${pluralize(removed, 'unread record')}.`)
     return {
       kind: 'rows',
       rows: found,
@@ -145,6 +202,7 @@ class Tail {
       skipped,
       unread: unreadableMessages([...unread, ...failed]),
       notices: [...scan.notices, ...matcher.takeNotices()],
+      cursor: this.cursor,
     }
   }
 }

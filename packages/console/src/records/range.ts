@@ -25,6 +25,8 @@ export const selectionFields = {
 }
 
 export const filterField = optional(text({ bytesMax: 4 * filterLengthMax, mayBeEmpty: true }), '')
+/** The zone, such as `Europe/Berlin`, of a filter's times that have no offset. */
+export const timeZoneField = optional(text({ bytesMax: 100 }), 'UTC')
 /** A cursor needs up to 60 bytes per partition. */
 export const cursorField = optional(text({ bytesMax: 1_000_000 }))
 

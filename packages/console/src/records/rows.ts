@@ -65,18 +65,28 @@ const createSchemas = ({ settings }: Scope): Schemas => new Schemas(settings)
 export const openDecoder = (context: RequestContext, topic: string): Promise<RecordDecoder> =>
   RecordDecoder.open(context.shared(createSchemas), topic, context.builtInRegistry)
 
+interface Criteria {
+  readonly filter?: string
+  readonly timeZone?: string
+  readonly sinceMs?: number | undefined
+  readonly untilMs?: number | undefined
+}
+
 /**
- * Applies a filter during a scan. It counts records whose fields could not be decoded, since
- * reporting them as non-matching would mislead.
+ * Applies a filter and a time range during a scan. It counts records whose fields could not be
+ * decoded, since reporting them as non-matching would mislead.
  */
 export class Matcher {
   readonly columns: readonly Column[]
   readonly #matches: (filterRecord: FilterRecord) => boolean
+  readonly #isInRange: (timeMs: number) => boolean
   #unsearchedCount = 0
   #unsearchedReason = ''
 
-  constructor(filter: string) {
-    const condition = parseFilterInput(filter)
+  constructor({ filter = '', timeZone, sinceMs = -Infinity, untilMs = Infinity }: Criteria) {
+    const condition = parseFilterInput(filter, timeZone)
+    // Producers choose the timestamps, so the offsets of a time range can include other times.
+    this.#isInRange = timeMs => timeMs >= sinceMs && timeMs <= untilMs
     this.#matches = compileFilter(condition)
     this.columns = collectColumns(condition).map(path => ({ ...path, text: pathText(path) }))
   }
@@ -93,6 +103,7 @@ export class Matcher {
       return null
     }
     return (scanned: ScannedRecord): Row | null | Promise<Row | null> => {
+      if (!this.#isInRange(scanned.record.timestampMs)) return null
       const filterRecord = decoding.toFilterRecord(scanned.partition, scanned.record)
       return filterRecord instanceof Promise
         ? filterRecord.then(each => pick(scanned, each))
@@ -131,9 +142,9 @@ export class Matcher {
   }
 }
 
-function parseFilterInput(filter: string): Condition | null {
+function parseFilterInput(filter: string, timeZone: string | undefined): Condition | null {
   try {
-    return parseFilter(filter)
+    return parseFilter(filter, timeZone)
   } catch (error) {
     throw error instanceof FilterError ? new HttpError(400, error.message) : error
   }

@@ -67,6 +67,21 @@ export class Schemas {
     return { format: 'none', problem, isAbsent: true }
   }
 
+  /** Returns the subjects that use a schema ID, or none if no registry reports them. */
+  async subjectsOf(id: string, builtIn: RegistryTransport | null): Promise<string[]> {
+    const { schemaRegistryUrl: url } = this.#settings
+    const transport = url ? externalTransport(url, schemaBytesMax) : builtIn
+    if (transport === null) return []
+    const signal = AbortSignal.timeout(registryTimeoutMs)
+    try {
+      return await new RegistryClient(request => transport(request, signal)).subjectsOf(id)
+    } catch (error) {
+      // The ID may come from the schema directory, and some registries lack this route.
+      if (error instanceof RegistryClientError) return []
+      throw error
+    }
+  }
+
   async #fromDirectory({ name }: SchemaName): Promise<Schema | null> {
     const { schemaDir } = this.#settings
     return schemaDir ? this.#cached(`file ${name}`, () => loadFromDirectory(schemaDir, name)) : null

@@ -11,6 +11,7 @@ import {
   resolveRange,
   orderField,
   rangeFields,
+  timeZoneField,
   unreadableMessages,
   emptyRangeMessage,
   type ResolvedRange,
@@ -24,7 +25,7 @@ export const browseFields = {
   order: orderField,
   limit: optional(integer({ min: 1, max: rowsMax }), 100),
 }
-export const searchFields = { ...browseFields, filter: filterField }
+export const searchFields = { ...browseFields, filter: filterField, timeZone: timeZoneField }
 
 export const searchBudget: Omit<Budget, 'rows'> = {
   bytes: 256_000_000,
@@ -71,10 +72,10 @@ export const progressMs = 250
 
 export async function* search(
   context: RequestContext,
-  input: Input<typeof browseFields> & { readonly filter?: string },
+  input: Input<typeof browseFields> & { readonly filter?: string; readonly timeZone?: string },
   budget = searchBudget,
 ): AsyncGenerator<SearchLine> {
-  const matcher = new Matcher(input.filter ?? '')
+  const matcher = new Matcher(input)
   const isBackward = input.order === 'newest'
   const log = await openForReading(context, input.topic)
   const range = await resolveRange(log, input, isBackward)

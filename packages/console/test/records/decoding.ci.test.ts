@@ -305,6 +305,21 @@ test('a missing schema shows its ID and the raw fields, and a long is not taken 
   expect(await decoded({}, Buffer.from('0000019300000000', 'hex'))).toBeNull()
 })
 
+test('eight bytes are decoded only with a schema that can belong to the topic', async () => {
+  const text = { schema: '"string"' }
+  const registry = await registryOf({
+    '/r/schemas/ids/1': text,
+    '/r/schemas/ids/1/subjects': ['orders-value'],
+    '/r/schemas/ids/2': text,
+    '/r/schemas/ids/2/subjects': ['shop.Name'],
+  })
+  const hi = Buffer.of(4, 104, 105)
+  expect((await decoded(registry, framed(1, hi))).json).toBe('"hi"')
+  expect(await decoded(registry, framed(1, hi), { topic: 'counts' })).toBeNull()
+  expect((await decoded(registry, framed(2, hi), { topic: 'counts' })).json).toBe('"hi"')
+  expect(await decoded(registry, framed(2, Buffer.of(100, 0, 0)), { topic: 'counts' })).toBeNull()
+})
+
 test('the records of the offsets topic show their fields', async () => {
   const decoding = await RecordDecoder.open(new Schemas({}), '__consumer_offsets')
   const key = Buffer.from(encodeOffsetCommitKey('billing', 'orders', 3))

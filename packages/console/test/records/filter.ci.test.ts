@@ -51,6 +51,7 @@ test.each([
   ['offset >= 1000 and size < 21 and time = 2026-12-01T11:00+01:00 and time < 2026-12-02', true],
   ['Köln', true],
   ['9f3c', true],
+  ['trace.id', true],
   ['not found', false],
   ['"declined" and not "refunded"', true],
   ['value contains "Declined"', false],
@@ -82,6 +83,48 @@ test.each([
   ['x'.repeat(2001), /not exceed 2000 characters/],
 ])('an invalid filter reports the position and the reason (%#)', (filter, sentence) => {
   expect(() => parseFilter(filter)).toThrow(sentence)
+})
+
+test.each(['dGVzdA==', 'https://x.io/?a=b', 'file exists', '"amt":3', `it's "a"=b`])(
+  'the error for the ordinary text %s contains a quoted filter that finds it',
+  text => {
+    let message = ''
+    try {
+      parseFilter(text)
+    } catch (error) {
+      message = error.message
+    }
+    const [, quoted] = message.split('put it in quotes: ')
+    expect(parseFilter(quoted)).toEqual({ kind: 'anywhere', text })
+  },
+)
+
+const timeIn = (timeZone: string, text: string) =>
+  new Date(Number(parseFilter(`time >= ${text}`, timeZone).literal.text)).toJSON()
+
+test.each([
+  ['2026-12-01T11:00', '2026-12-01T10:00:00.000Z'],
+  ['2026-10-20 10:00:00.250', '2026-10-20T08:00:00.250Z'],
+  ['"2026-10-20 10:00"', '2026-10-20T08:00:00.000Z'],
+  ['2026-12-01', '2026-11-30T23:00:00.000Z'],
+  ['2026-10-25T02:30', '2026-10-25T00:30:00.000Z'],
+  ['2026-12-01T11:00Z', '2026-12-01T11:00:00.000Z'],
+  ['2026-12-01 11:00-05:00', '2026-12-01T16:00:00.000Z'],
+])('in Berlin, the time %s is %s', (text, expected) => {
+  expect(timeIn('Europe/Berlin', text)).toBe(expected)
+})
+
+test('a time without a date is today, and an unknown time zone is rejected', () => {
+  const timeMs = Date.parse(timeIn('Asia/Tokyo', '10:15:30.123'))
+  expect(new Date(timeMs).toJSON()).toMatch(/T01:15:30.123Z$/)
+  expect(Math.abs(timeMs - Date.now())).toBeLessThan(24 * 3_600_000)
+  expect(() => timeIn('Mars/Olympus', '2026-12-01')).toThrow('“Mars/Olympus” is unknown')
+})
+
+test('a negative number stays a number in CSV, unlike a formula that starts with one', () => {
+  expect(csvLine(['-12.5', '-1e-7', '-1+1', '-1\n=1'])).toBe(
+    `"-12.5","-1e-7","'-1+1","'-1\n=1"\r\n`,
+  )
 })
 
 test('any text parses or throws a FilterError, and a filter accepts any value', async () => {
