@@ -333,7 +333,13 @@ export class AuthorizedView {
         ? [{ ...topicSample, nodeId, rates: node.rates.topics.get(name) as Rates }]
         : []
     })
+    const reporting = new Set(nodeSamples.map(each => each.nodeId))
     const total = (key: 'sizeBytes' | 'leaderBytes' | 'leaderRecords'): number | null => {
+      // A sum that lacks a whole partition would present that partition as empty.
+      const isComplete = topic.partitions.every(({ leaderId, replicaNodes }) =>
+        key === 'sizeBytes' ? replicaNodes.some(id => reporting.has(id)) : reporting.has(leaderId),
+      )
+      if (!isComplete) return null
       const known = nodeSamples.map(each => each[key]).filter(value => value >= 0)
       return known.length === 0 ? null : sum(known)
     }

@@ -72,6 +72,12 @@ test('a group is not stuck without members, after an idle period, or at an open 
   expect(outlookAfter(120, () => [place(5, 50, { stable: 5 })]).kind).toBe('held')
 })
 
+test('without members, an offset reset is not consumption, but repeated commits are', () => {
+  const empty = { members: [], state: 'Empty' }
+  expect(outlookAfter(30, second => [place(second < 15 ? 0 : 50, 50)], empty).kind).toBe('idle')
+  expect(outlookAfter(30, second => [place(second, second)], empty).kind).toBe('keepsUp')
+})
+
 test('a lag curve includes only the requested topics', () => {
   const history = new LagHistory()
   history.record([groupOf([place(0, 5), place(0, 700, { topic: 'secret' })])], 0)

@@ -54,10 +54,17 @@ test.each([
 
 test('after a kill, Overview lists the least healthy topic first, and Why opens on the current incident', async () => {
   const { api } = await open()
+  await cluster.createTopic({ name: 'single', partitions: 3, replicationFactor: 1 })
   await cluster.kill(3)
   await expect
-    .poll(async () => (await api.request('overview')).topics.rows[0].name, waitOptions)
-    .toBe('strict')
+    .poll(async () => (await api.request('overview')).topics.rows.slice(0, 2), waitOptions)
+    .toMatchObject([
+      { name: 'single', sizeBytes: null, records: null },
+      { name: 'strict', sizeBytes: 0 },
+    ])
+  await expect
+    .poll(async () => (await api.request('topics?filter=offline')).rows, waitOptions)
+    .toMatchObject([{ name: 'single' }])
   await expect
     .poll(async () => (await api.request('verdict')).chain[0]?.sentence, waitOptions)
     .toMatch(/^Node 3/)

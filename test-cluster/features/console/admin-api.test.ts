@@ -169,6 +169,15 @@ describe('with a topic', { timeout: 30_000 }, () => {
       .toMatchObject({ lag: 1, behindMs: 0, outlook: { kind: 'keepsUp' } })
   })
 
+  test('Overview lists a stopped group with more lag before a running group', async () => {
+    await fill(client, 'orders')
+    await commit(client, 'stopped', 'orders', 0, 0)
+    await commit(client, 'running', 'orders', 10, 0)
+    await join(cluster.bootstrapServers, 'running', 'orders')
+    const { groups } = await api.request('overview')
+    expect(groups.rows.map(({ id }) => id)).toEqual(['stopped', 'running'])
+  })
+
   test('records that were deleted before a group has read them are counted', async () => {
     await fill(client, 'orders')
     await commit(client, 'slow', 'orders', 2, 0)

@@ -16,6 +16,8 @@ interface Series {
   points: Point[]
   /** For each partition with unread records, its committed offset and when that was first seen. */
   stalls: ReadonlyMap<number, { readonly offset: number | null; readonly sinceMs: number }>
+  /** When the offsets last advanced while the group had no members, oldest first. */
+  memberlessCommitsMs: readonly number[]
 }
 
 export interface Trend {
@@ -38,6 +40,16 @@ const pointsPerSeriesMax = 120
 const defaultLimits = { pointsMax: 200_000, seriesMax: 30_000 }
 const trendWindowMs = 60_000
 const trendWindowMinMs = 10_000
+/**
+ * Consumers with manually assigned partitions commit without being members, but so does an offset
+ * reset. Only this many commits within the window count as consumption. The window covers commits
+ * that are a minute apart, with room for delays.
+ */
+const memberlessCommitsMin = 3
+const memberlessWindowMs = 5 * 60_000
+
+export const hasMembers = ({ members, state }: GroupWithOffsets): boolean =>
+  members === null ? state !== 'Empty' : members.length > 0
 
 const toHistoryKey = (groupId: string, topic: string): string => `${topic} ${groupId}`
 
@@ -56,17 +68,28 @@ export class LagHistory {
 
   record(groups: readonly GroupWithOffsets[], atMs: number): void {
     const { pointsMax, seriesMax } = this.#limits
-    const entries = groups.flatMap(({ groupId, partitions }) =>
+    const entries = groups.flatMap(group =>
       Array.from(
-        Map.groupBy(partitions ?? [], each => each.topic),
-        ([topic, topicPartitions]) => [toHistoryKey(groupId, topic), topicPartitions] as const,
+        Map.groupBy(group.partitions ?? [], each => each.topic),
+        ([topic, topicPartitions]) =>
+          [toHistoryKey(group.groupId, topic), topicPartitions, group] as const,
       ),
     )
     const count = Math.min(seriesMax, Math.max(entries.length, this.#series.size))
     const pointsPerSeries = Math.min(pointsPerSeriesMax, Math.floor(pointsMax / count))
-    for (const [key, topicPartitions] of entries.slice(0, seriesMax)) {
-      const series = this.#series.get(key) ?? { points: [], stalls: new Map() }
+    for (const [key, topicPartitions, group] of entries.slice(0, seriesMax)) {
+      const series = this.#series.get(key) ?? {
+        points: [],
+        stalls: new Map(),
+        memberlessCommitsMs: [],
+      }
+      const committedBefore = series.points.at(-1)?.committed ?? Infinity
       if (!appendPoint(series, topicPartitions, atMs)) continue
+      if (hasMembers(group)) series.memberlessCommitsMs = []
+      else if ((series.points.at(-1)?.committed ?? 0) > committedBefore)
+        series.memberlessCommitsMs = [...series.memberlessCommitsMs, atMs].slice(
+          -memberlessCommitsMin,
+        )
       this.#series.delete(key)
       this.#series.set(key, series)
     }
@@ -75,6 +98,14 @@ export class LagHistory {
       if (isOld || this.#series.size > seriesMax) this.#series.delete(key)
       else while (series.points.length > pointsPerSeries) downsample(series.points)
     }
+  }
+
+  /** True if the group keeps committing offsets in one of the topics without having members. */
+  consumesWithoutMembers(groupId: string, topics: readonly string[], nowMs: number): boolean {
+    return topics.some(topic => {
+      const commitsMs = this.#series.get(toHistoryKey(groupId, topic))?.memberlessCommitsMs
+      return (commitsMs?.at(-memberlessCommitsMin) ?? -Infinity) >= nowMs - memberlessWindowMs
+    })
   }
 
   /** Returns how long the partition has had unread records without a new commit. */

@@ -2,7 +2,7 @@
 import type { GroupWithOffsets } from '@trimaran/admin/group-snapshot'
 import { isConsumerGroup } from '@trimaran/admin/group-members'
 import type { Lag } from '@trimaran/protocol/consumer-lag'
-import type { Trend } from './lag-history.ts'
+import { hasMembers, type Trend } from './lag-history.ts'
 import type { TimeLag } from './time-lag.ts'
 
 /**
@@ -86,9 +86,8 @@ export function computeLagStatus(
   if (group.state === 'NotReady') return { kind: 'notReady' }
   const consumes = isConsumerGroup(group) || group.type === 'share' || group.type === 'streams'
   if (partitionLags.length === 0 || !consumes) return { kind: 'noOffsets' }
-  const hasMembers = group.members === null ? group.state !== 'Empty' : group.members.length > 0
   // Consumers with manually assigned partitions commit without being members.
-  if (!hasMembers && (trend?.readPerSecond ?? 0) === 0) return { kind: 'idle' }
+  if (!hasMembers(group) && (trend?.readPerSecond ?? 0) === 0) return { kind: 'idle' }
   const records = partitionLags.reduce((sum, each) => sum + each.overtaken, 0)
   if (records > 0) return { kind: 'overtaken', records }
   const stalled = findStall(partitionLags)

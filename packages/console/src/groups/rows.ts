@@ -5,6 +5,7 @@ import type { ClusterClient } from '@trimaran/client'
 import { consumerLag, type Lag, totalLag } from '@trimaran/protocol/consumer-lag'
 import type { Page } from '../input.ts'
 import type { RequestContext } from '../route.ts'
+import { hasMembers } from './lag-history.ts'
 import { computeLagStatus, urgencyRankOf, type LagStatus, type PartitionLag } from './lag-status.ts'
 import type { TimeLag, UnreadPartition } from './time-lag.ts'
 import { startGroupMonitor, type GroupMonitor, type GroupSnapshot } from './group-monitor.ts'
@@ -37,7 +38,7 @@ export interface GroupRow extends Lag {
 }
 
 export interface GroupQuery {
-  /** Only groups whose ID contains this text. */
+  /** Only groups whose ID or one of whose topics contains this text, or whose type it names. */
   readonly search?: string | undefined
   /** Only groups that consume this topic, with the lag limited to it. */
   readonly topic?: string | undefined
@@ -82,9 +83,9 @@ async function listGroupRows(
   const startedMs = performance.now()
   const snapshot = await monitor.snapshotAll(client)
   const lagView = new GroupLagView(client, monitor, snapshot)
-  const searchText = search.toLowerCase()
+  const searchText = search.trim().toLowerCase()
   const groups = snapshot.groups
-    .filter(({ groupId }) => groupId.toLowerCase().includes(searchText))
+    .filter(group => matchesSearch(group, searchText, topic === undefined))
     .flatMap(group => (topic === undefined ? group : restrictToTopic(group, topic)))
   const page = groups
     .map(group => ({ group, row: lagView.summarize(group) }))
@@ -109,6 +110,16 @@ async function listGroupRows(
     loading,
   }
 }
+
+/** A list that is limited to one topic has no Topics column, so its filter ignores topics. */
+const matchesSearch = (
+  group: GroupWithOffsets,
+  searchText: string,
+  showsTopics: boolean,
+): boolean =>
+  group.groupId.toLowerCase().includes(searchText) ||
+  group.type === searchText ||
+  (showsTopics && topicsOf(group).some(topic => topic.toLowerCase().includes(searchText)))
 
 /** Returns the group with only its partitions of `topic`, or an empty list if it has none. */
 export function restrictToTopic(group: GroupWithOffsets, topic: string): GroupWithOffsets[] {
@@ -218,7 +229,12 @@ export class GroupLagView {
     const topics = owned.size > 0 ? [...owned] : topicsOf(group)
     const consumed =
       owned.size > 0 ? groupPartitions.filter(each => owned.has(each.topic)) : groupPartitions
-    const trend = this.#monitor.history.trend(group.groupId, topics, this.#snapshot.atMs)
+    const { history } = this.#monitor
+    const { atMs } = this.#snapshot
+    const measured = history.trend(group.groupId, topics, atMs)
+    const isConsuming =
+      hasMembers(group) || history.consumesWithoutMembers(group.groupId, topics, atMs)
+    const trend = isConsuming ? measured : measured && { ...measured, readPerSecond: 0 }
     const isIdle = consumesOnlyOtherTopics && groupPartitions.length > 0
     return {
       trend,

@@ -53,7 +53,7 @@ async function buildOverview(context: RequestContext) {
     loadDiagnosis(context),
     catchExpectedError(loadAuthorizedView(context)),
     catchExpectedError(worstTopics(context)),
-    catchExpectedError(listGroups(context, { limit: overviewRowsMax })),
+    catchExpectedError(listGroups(context, { order: 'lag', limit: overviewRowsMax })),
   ])
   const incidents = buildIncidents(history)
   return {

@@ -15,7 +15,7 @@ import {
   fetchPartitionGroupOffsets,
   streamPartitionSnapshots,
 } from './partitions.ts'
-import { byName, buildTopicRow, topicRows, worstFirst, type TopicRow } from './rows.ts'
+import { byName, namesState, buildTopicRow, topicRows, worstFirst, type TopicRow } from './rows.ts'
 
 const measures = {
   partitions: row => row.partitionCount,
@@ -68,7 +68,9 @@ const topics = get({
     const searchText = input.filter.trim().toLowerCase()
     const isWanted = (name: string): boolean => name.toLowerCase().includes(searchText)
     const matching = all.filter(
-      row => isWanted(row.name) && (input.node === undefined || row.brokerIds.includes(input.node)),
+      row =>
+        (isWanted(row.name) || namesState(searchText, row)) &&
+        (input.node === undefined || row.brokerIds.includes(input.node)),
     )
     // An internal topic is never hidden while it has a problem that affects clients.
     const rows = matching.filter(

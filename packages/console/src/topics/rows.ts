@@ -79,6 +79,15 @@ export const byHealth = (a: TopicRow, b: TopicRow): number => rankOf(a) - rankOf
 export const worstFirst = (a: TopicRow, b: TopicRow): number =>
   byHealth(a, b) || Number(a.isInternal) - Number(b.isInternal) || byName(a, b)
 
+/**
+ * True if a lowercase filter is a topic's state, or whole words of an unhealthy one. Looser matching
+ * would list every healthy topic for a name such as `sync`.
+ */
+export function namesState(searchText: string, { state }: TopicRow): boolean {
+  const text = state.text.toLowerCase()
+  return state.tone === 'good' ? text === searchText : ` ${text} `.includes(` ${searchText} `)
+}
+
 /** Returns the topics that the user is authorized to describe, least healthy first. */
 export async function topicRows(context: RequestContext): Promise<TopicRow[]> {
   const view = await loadAuthorizedView(context)
