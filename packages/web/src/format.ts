@@ -20,7 +20,7 @@ export function formatNumber(value: Maybe<number | bigint | string>): string {
   return /^-?\d+$/.test(digits) ? digits.replace(/\B(?=(\d{3})+$)/g, ',') : digits
 }
 
-export { pluralize, joinWithAnd } from '@trimaran/diagnostics/format'
+export { formatNodeList, pluralize, joinWithAnd } from '@trimaran/diagnostics/format'
 
 /** Formats a per-second rate: `0.3`, `4`, `7,940`. */
 export function formatRate(value: Maybe<number>): string {
@@ -74,11 +74,8 @@ export function formatTime(timeMs: Maybe<number>, precision: Precision = 's'): s
   return formatDate(timeMs) === formatDate(Date.now()) ? text : `${formatDate(timeMs)} ${text}`
 }
 
-/** Returns the browser's time zone as an offset: `UTC`, `UTC+5:30`. */
-export function formatTimeZone(): string {
-  const minutes = -new Date().getTimezoneOffset()
-  if (minutes === 0) return 'UTC'
-  const rest = Math.abs(minutes) % 60
-  const hours = Math.floor(Math.abs(minutes) / 60)
-  return `UTC${minutes < 0 ? '−' : '+'}${hours}${rest === 0 ? '' : `:${padded(rest)}`}`
-}
+/**
+ * Returns the name of the browser's time zone, such as `Europe/Berlin`. An offset would be wrong
+ * for times on the other side of a daylight saving change.
+ */
+export const formatTimeZone = (): string => new Intl.DateTimeFormat().resolvedOptions().timeZone

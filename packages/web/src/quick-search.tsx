@@ -1,4 +1,4 @@
-/** The Ctrl-K dialog, which jumps to a screen, topic, group or node by partial name. */
+/** The Ctrl-K dialog, which jumps to a screen, topic, group, node or schema by partial name. */
 import type { VNode } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
 import { useApi, useDebounced } from './api.ts'
@@ -8,6 +8,7 @@ import { navigateTo, href } from './location.ts'
 import { sections } from './screens.ts'
 
 const sectionByKind = { topic: 'topics', group: 'groups', node: 'nodes' }
+const subjectsMax = 10
 
 function useSearchResults(searchText: string) {
   const search = useDebounced(searchText, 120)
@@ -16,6 +17,11 @@ function useSearchResults(searchText: string) {
     { search },
     { pollIntervalMs: null, keepsPreviousData: true },
   )
+  // Subjects have their own request, so that a slow registry does not delay the other names.
+  const schemas = useApi('schemas', search === '' ? null : { search, limit: subjectsMax }, {
+    pollIntervalMs: null,
+  })
+  const subjects = schemas.data?.rows ?? []
   const results = [
     ...sections.map(([path, label]) => ({ label, kind: 'screen', to: href([path]) })),
     ...(data?.names ?? []).map(({ kind, name }) => ({
@@ -23,13 +29,26 @@ function useSearchResults(searchText: string) {
       kind,
       to: href([sectionByKind[kind], name]),
     })),
+    ...subjects.map(({ subject }) => ({
+      label: subject,
+      kind: 'schema',
+      to: href(['schemas', subject]),
+    })),
   ].filter(({ label }) => label.toLowerCase().includes(searchText))
-  const isCurrent = data?.search === searchText || error !== undefined
-  const more = isCurrent && data !== undefined ? data.total - data.names.length : 0
+  const isExactName = ({ label, kind }: (typeof results)[number]): boolean =>
+    kind !== 'screen' && label.toLowerCase() === searchText
+  results.sort((a, b) => Number(isExactName(b)) - Number(isExactName(a)))
+  const hasNames = data?.search === searchText || error !== undefined
+  const hasSubjects = search === '' || (schemas.data ?? schemas.error) !== undefined
+  const isCurrent = hasNames && (hasSubjects || results.length > 0)
+  const total = (data?.total ?? 0) + (schemas.data?.total ?? 0)
+  const more = isCurrent ? total - (data?.names.length ?? 0) - subjects.length : 0
   let note = '↑ ↓ to select, Enter to open'
   if (more > 0) note = `${formatNumber(more)} more. Keep typing to narrow the results.`
   if (results.length === 0 && isCurrent) note = 'No matches among the resources visible to you.'
-  return { results, isCurrent, note: error?.message ?? note }
+  // A user who may not read schemas simply finds none.
+  const schemaError = (schemas.error?.status ?? 0) >= 500 ? schemas.error : undefined
+  return { results, isCurrent, note: (error ?? schemaError)?.message ?? note }
 }
 
 function Finder({ onClose }: { readonly onClose: () => void }): VNode {
@@ -45,9 +64,11 @@ function Finder({ onClose }: { readonly onClose: () => void }): VNode {
     onClose()
     navigateTo(found.to)
   }
-  // Enter may be pressed before the results arrive, so navigate once they are current.
+  // Enter may be pressed before the results arrive. Wait for them, since they can rank first.
   useEffect(() => {
-    if (!isEnterPressed || !(isCurrent || results[activeIndex]?.kind === 'screen')) return
+    const isScreenChosen =
+      results[activeIndex]?.kind === 'screen' && (activeIndex > 0 || searchText === '')
+    if (!isEnterPressed || !(isCurrent || isScreenChosen)) return
     setEnterPressed(false)
     navigate(activeIndex)
   }, [isEnterPressed, isCurrent])
@@ -67,8 +88,8 @@ function Finder({ onClose }: { readonly onClose: () => void }): VNode {
     <Dialog title="Go to anything" class="finder" hidesTitle onClose={onClose}>
       <input
         role="combobox"
-        aria-label="Topic, group, node or screen"
-        placeholder="Topic, group, node or screen"
+        aria-label="Topic, group, node, schema or screen"
+        placeholder="Topic, group, node, schema or screen"
         aria-expanded={results.length > 0}
         aria-controls="places"
         aria-activedescendant={activeIndex < 0 ? undefined : `place-${activeIndex}`}

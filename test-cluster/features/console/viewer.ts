@@ -37,9 +37,9 @@ export class Viewer {
   }
 
   /** Opens a console's link in a browser context of its own. */
-  static async at(browser: Browser, link: string): Promise<Viewer> {
+  static async at(browser: Browser, link: string, timezoneId = 'UTC'): Promise<Viewer> {
     const { colorScheme, ...viewport } = looks.light
-    const context = await browser.newContext({ colorScheme, viewport, timezoneId: 'UTC' })
+    const context = await browser.newContext({ colorScheme, viewport, timezoneId })
     const viewer = new Viewer(await context.newPage())
     const { page, problems } = viewer
     const { origin } = new URL(link)

@@ -2,11 +2,11 @@
  * The list of consumer groups. In the API's response, `outlook` is a group's lag status, `curve`
  * its lag history, and `silent` lists the unresponsive nodes.
  */
-import type { GroupRow } from '@trimaran/console/groups/rows'
+import type { GroupList as GroupPage, GroupRow } from '@trimaran/console/groups/rows'
 import type { VNode } from 'preact'
 import { printableShellQuote } from '@trimaran/common/printable'
 import { useApi } from '../api.ts'
-import { formatNumber, pluralize, joinWithAnd, formatPercent } from '../format.ts'
+import { formatNodeList, formatNumber, pluralize, formatPercent } from '../format.ts'
 import {
   Card,
   SegmentedControl,
@@ -55,7 +55,7 @@ const buildColumns = (showsTopics: boolean): (Column<GroupRow> | false)[] => [
     title: 'Assigned partitions',
     hint: "The percentage of the group's partitions that are assigned to a member",
     isNumber: true,
-    cell: row => formatPercent(row.owned / row.partitions),
+    cell: row => formatPercent(row.members === null ? null : row.owned / row.partitions),
   },
   showsTopics && { title: 'Topics', cell: topicsText },
   { title: 'Type', cell: row => <Tag>{typeText(row)}</Tag> },
@@ -70,13 +70,23 @@ const orders = [
   ['name', 'By name'],
 ] as const
 
+const isIncomplete = ({ silent, loading }: GroupPage): boolean => silent.length + loading.length > 0
+
+function countText(page: GroupPage | undefined): string {
+  if (page === undefined || (isIncomplete(page) && page.total === 0)) return 'Groups'
+  return `${isIncomplete(page) ? 'At least ' : ''}${pluralize(page.total, 'group')}`
+}
+
 function NoGroups({
+  page,
   search,
   topic,
 }: {
+  readonly page: GroupPage
   readonly search: string
   readonly topic: string | undefined
 }): VNode {
+  if (isIncomplete(page)) return <Empty title="No groups were found on the available nodes" />
   if (search !== '') return <Empty title={`No group matches "${search}"`} />
   return (
     <Empty
@@ -109,22 +119,22 @@ export function GroupList({ topic }: { readonly topic?: string }): VNode {
     </>
   )
   return (
-    <Card title={query.data ? pluralize(query.data.total, 'group') : 'Groups'} end={controls}>
+    <Card title={countText(query.data)} end={controls}>
       <Loaded query={query}>
-        {({ rows, total, silent, loading }) => (
+        {groups => (
           <>
-            <UnresponsiveNotice nodes={silent} />
-            {loading.length > 0 && (
-              <Notice tone="warn">{`Node ${joinWithAnd(loading)} is still loading its groups.`}</Notice>
+            <UnresponsiveNotice nodes={groups.silent} />
+            {groups.loading.length > 0 && (
+              <Notice tone="warn">{`Groups are still being loaded on ${formatNodeList(groups.loading)}.`}</Notice>
             )}
             <Table
               label="Groups"
-              rows={rows}
+              rows={groups.rows}
               rowKey={row => row.id}
               columns={buildColumns(topic === undefined)}
-              empty={<NoGroups search={search} topic={topic} />}
+              empty={<NoGroups page={groups} search={search} topic={topic} />}
             />
-            {pager(total)}
+            {pager(groups.total)}
           </>
         )}
       </Loaded>

@@ -47,6 +47,8 @@ interface TableProps<Row> {
    * single-line rows.
    */
   readonly isVirtualized?: boolean
+  /** Keeps the given order even under the pointer, for lists in which position means time. */
+  readonly isChronological?: boolean
 }
 
 const rowPx = 34
@@ -147,7 +149,7 @@ export function Table<Row>(props: TableProps<Row>): VNode {
   }
   const sortedRows = sortRows(props.rows, columns, localSort)
   const rows =
-    frozenOrder.current === null
+    frozenOrder.current === null || props.isChronological
       ? sortedRows
       : sortByKeyOrder(frozenOrder.current, sortedRows, rowKey)
   const first = isVirtualized

@@ -6,7 +6,7 @@ import type { VNode } from 'preact'
 import type { ResponseOf } from '../api.ts'
 import { formatSize, formatNumber, formatRate, formatCoarseDuration } from '../format.ts'
 import { timeLagText, lagText, LagStatusLabel, statusLabelOf } from '../groups/lag-status.tsx'
-import { Card, Empty, StatusIcon, Sparkline, Table, UserText } from '../kit/index.ts'
+import { Card, Empty, Notice, StatusIcon, Sparkline, Table, UserText } from '../kit/index.ts'
 import { href } from '../location.ts'
 import { TopicState } from '../topics/topic-state.tsx'
 
@@ -88,23 +88,34 @@ export function WorstGroups({ overview: { groups } }: { readonly overview: Overv
         <Empty title={groups.failure} />
       </Card>
     )
-  const empty =
-    groups.silent.length + groups.loading.length > 0 ? (
-      <Empty title="Groups are unavailable">
-        A group coordinator is not responding or is still loading.
-      </Empty>
-    ) : (
-      <Empty title="No groups yet">
-        A group appears when its first consumer joins, provided that you are authorized to describe
-        it.
-      </Empty>
-    )
+  const isIncomplete = groups.silent.length + groups.loading.length > 0
+  const empty = isIncomplete ? (
+    <Empty title="Groups are unavailable">
+      A group coordinator is not responding or is still loading.
+    </Empty>
+  ) : (
+    <Empty title="No groups yet">
+      A group appears when its first consumer joins, provided that you are authorized to describe
+      it.
+    </Empty>
+  )
   return (
     <Card
       title="Groups"
       note="most lagging first"
-      end={<ViewAllLink section="groups" total={groups.total} />}
+      end={
+        isIncomplete ? (
+          <a href={href(['groups'])}>View groups →</a>
+        ) : (
+          <ViewAllLink section="groups" total={groups.total} />
+        )
+      }
     >
+      {isIncomplete && groups.total > 0 && (
+        <Notice tone="warn">
+          Groups may be missing, because a node is not responding or is still loading.
+        </Notice>
+      )}
       <Table
         label="Groups"
         rows={groups.rows}

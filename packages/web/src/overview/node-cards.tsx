@@ -193,7 +193,7 @@ export function NodeCards({
             title={<a href={href(['nodes', node.nodeId])}>Node {node.nodeId}</a>}
             tags={[
               node.isVoter && <Tag>voter</Tag>,
-              node.isActiveController && <Tag tone="good">controller</Tag>,
+              node.isActiveController && !isDown(node) && <Tag tone="good">controller</Tag>,
             ]}
             end={<StatusLabel tone={node.state.tone}>{stateText(node, verdict.atMs)}</StatusLabel>}
             padded

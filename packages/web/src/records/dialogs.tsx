@@ -4,7 +4,8 @@ import type { RecordDetail } from '@trimaran/console/records/one-record'
 import type { Excerpt } from '@trimaran/console/records/rows'
 import { signal } from '@preact/signals'
 import type { VNode } from 'preact'
-import { useState } from 'preact/hooks'
+import { useRef, useState } from 'preact/hooks'
+import { formatTimeZone } from '../format.ts'
 import { ActionDialog, Checkbox, SegmentedControl, Field } from '../kit/index.ts'
 import { decodeBase64 } from './json-layout.ts'
 
@@ -46,6 +47,9 @@ function EncodedField({ label, typed, none, rows = 1, onChange }: EncodedFieldPr
     ['base64', 'Base64'],
     [null, none],
   ] as const
+  // Keeps the text while null is selected, so that switching back restores it.
+  const lastTyped = useRef(blank)
+  if (typed !== null) lastTyped.current = typed
   return (
     <div class="typed">
       <Field label={label}>
@@ -61,7 +65,7 @@ function EncodedField({ label, typed, none, rows = 1, onChange }: EncodedFieldPr
         label={`${label} encoding`}
         value={typed?.encoding ?? null}
         options={options}
-        onChange={encoding => onChange(encoding && { ...(typed ?? blank), encoding })}
+        onChange={encoding => onChange(encoding && { ...lastTyped.current, encoding })}
       />
     </div>
   )
@@ -308,7 +312,7 @@ export function DeleteRecords({ topic, onClose }: DialogProps): VNode {
           />
         )}
         {which === 'time' && (
-          <Field label="Time (browser time zone)">
+          <Field label={`Time (${formatTimeZone()})`}>
             <input
               type="datetime-local"
               step="1"

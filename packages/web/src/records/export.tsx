@@ -110,35 +110,77 @@ function Exporting({ job, onClose }: { readonly job: Job; readonly onClose: () =
   )
 }
 
-export function Export({
+/** A set of records that the menu offers. `found` is the cursor that limits it. */
+interface Scope {
+  readonly label: string
+  readonly found?: string | undefined
+  readonly isEmpty: boolean
+}
+
+function ExportMenu({
   search,
-  found,
+  scopes,
 }: {
   readonly search: Search
-  readonly found: SearchResults
+  readonly scopes: readonly (Scope | false)[]
 }): VNode {
   const [job, setJob] = useState<Job | null>(null)
   const { order: _order, ...range } = search
-  const items = (label: string, cursor?: string): VNode[] =>
+  const items = ({ label, found, isEmpty }: Scope): VNode[] =>
     (['jsonl', 'csv'] as const).map(format => (
-      <button
-        type="button"
-        disabled={found.whyEmpty !== null}
-        onClick={() => setJob({ ...range, format, found: cursor })}
-      >
+      <button type="button" disabled={isEmpty} onClick={() => setJob({ ...range, format, found })}>
         {label} as {format === 'csv' ? 'CSV' : 'JSON Lines'}
       </button>
     ))
   return (
     <>
       <Menu label="Export">
-        {found.rows.length > 0 &&
-          items(`${pluralize(found.rows.length, 'row')}`, found.coverage?.cursor)}
-        {(found.pause !== null || found.rows.length === 0) &&
-          items(search.filter === undefined ? 'Entire range' : 'All matches')}
+        {scopes.map(scope => scope && items(scope))}
         <p class="note">JSON Lines exports are lossless and can be produced again.</p>
       </Menu>
       {job && <Exporting job={job} onClose={() => setJob(null)} />}
     </>
+  )
+}
+
+export function SearchExport({
+  search,
+  found,
+}: {
+  readonly search: Search
+  readonly found: SearchResults
+}): VNode {
+  const { rows, coverage, pause } = found
+  const isEmpty = found.whyEmpty !== null
+  const everything = search.filter === undefined ? 'Entire range' : 'All matches'
+  return (
+    <ExportMenu
+      search={search}
+      scopes={[
+        rows.length > 0 && {
+          label: pluralize(rows.length, 'row'),
+          found: coverage?.cursor,
+          isEmpty,
+        },
+        (pause !== null || rows.length === 0) && { label: everything, isEmpty },
+      ]}
+    />
+  )
+}
+
+/** Exports all that arrived while following, including records that the list skipped or dropped. */
+export function FollowExport({
+  search,
+  cursor,
+}: {
+  readonly search: Search
+  readonly cursor: string | undefined
+}): VNode {
+  const label = search.filter === undefined ? 'New records' : 'New matches'
+  return (
+    <ExportMenu
+      search={search}
+      scopes={[{ label, found: cursor, isEmpty: cursor === undefined }]}
+    />
   )
 }

@@ -135,6 +135,7 @@ export const List = ({ listed, chosen, empty }: ListProps): VNode => (
     <Table
       label="Records"
       isVirtualized
+      isChronological
       rows={listed.rows}
       rowKey={recordKeyOf}
       columns={buildColumns(listed)}

@@ -1,13 +1,18 @@
 /** The Records tab of a topic page. */
 import type { ComponentChildren, VNode } from 'preact'
-import { useMemo, useState } from 'preact/hooks'
-import { formatSize } from '../format.ts'
+import { useEffect, useMemo, useState } from 'preact/hooks'
+import { formatSize, formatTimeZone } from '../format.ts'
 import { Card, Empty, Loading, DialogButton } from '../kit/index.ts'
 import { currentLocation } from '../location.ts'
-import { type SearchOptions, parseSearchOptions, buildSearch } from './search-options.ts'
+import {
+  type Search,
+  type SearchOptions,
+  parseSearchOptions,
+  buildSearch,
+} from './search-options.ts'
 import { Detail } from './detail.tsx'
 import { Produce, recordChanges } from './dialogs.tsx'
-import { Export } from './export.tsx'
+import { FollowExport, SearchExport } from './export.tsx'
 import { List, recordKeyOf } from './list.tsx'
 import { type SearchResults, type RecordList, useTail, useSearch } from './use-records.ts'
 import { FollowSummary, SearchSummary } from './summary.tsx'
@@ -34,7 +39,10 @@ function Panes({ topic, listed, first, empty, children }: PanesProps): VNode {
   const at = /^\d+-\d+$/.exec(currentLocation.value.query.get('at') ?? '')?.[0] ?? first
   return (
     <div class={at === undefined ? 'stack' : 'split'}>
-      <Card class="records" foot="Browsing does not join a consumer group or commit offsets.">
+      <Card
+        class="records"
+        foot={`Times are in ${formatTimeZone()}. Browsing does not join a consumer group or commit offsets.`}
+      >
         {children}
         <List
           listed={listed}
@@ -92,7 +100,7 @@ function SearchView(props: ModeProps): VNode {
         partitionCount={partitionCount}
         onRepeat={() => setSearchCount(searchCount + 1)}
       >
-        <Export search={search} found={results} />
+        <SearchExport search={search} found={results} />
       </Toolbar>
       <Panes
         topic={topic}
@@ -108,11 +116,24 @@ function SearchView(props: ModeProps): VNode {
   )
 }
 
-function TailView({ topic, searchOptions: { filter, partitions, committed } }: ModeProps): VNode {
+interface TailProps {
+  readonly search: Search
+  readonly onCursor: (cursor: string | undefined) => void
+}
+
+function TailView({ search, onCursor }: TailProps): VNode {
+  const { topic, filter, timeZone, partitions, committed } = search
   const [isPaused, setPaused] = useState(false)
-  const followed = useTail({ topic, filter, partitions, committed }, isPaused)
+  const followed = useTail({ topic, filter, timeZone, partitions, committed }, isPaused)
+  useEffect(() => onCursor(followed.cursor), [followed.cursor])
   const empty = (
-    <Empty title={filter === '' ? 'No new records yet.' : 'No matching records yet.'}>
+    <Empty
+      title={
+        isPaused
+          ? 'Following is paused.'
+          : `No ${filter === undefined ? 'new' : 'matching'} records yet.`
+      }
+    >
       New records appear here, newest first.
     </Empty>
   )
@@ -127,22 +148,27 @@ function TailView({ topic, searchOptions: { filter, partitions, committed } }: M
   )
 }
 
-export function Records(props: RecordsProps): VNode {
-  const searchOptions = parseSearchOptions(currentLocation.value.query)
+function FollowView({ topic, partitionCount, searchOptions }: ModeProps): VNode {
   const [searchCount, setSearchCount] = useState(0)
-  if (!searchOptions.isFollowing) return <SearchView {...props} searchOptions={searchOptions} />
+  const [cursor, setCursor] = useState<string | undefined>(undefined)
+  // The From control is hidden while following, so it must not limit the export.
+  const search = buildSearch(topic, { ...searchOptions, from: 'newest' }, Date.now())
   return (
     <>
       <Toolbar
         searchOptions={searchOptions}
-        partitionCount={props.partitionCount}
+        partitionCount={partitionCount}
         onRepeat={() => setSearchCount(searchCount + 1)}
-      />
-      <TailView
-        key={JSON.stringify([props.topic, searchOptions, searchCount])}
-        {...props}
-        searchOptions={searchOptions}
-      />
+      >
+        <FollowExport search={search} cursor={cursor} />
+      </Toolbar>
+      <TailView key={JSON.stringify([search, searchCount])} search={search} onCursor={setCursor} />
     </>
   )
+}
+
+export function Records(props: RecordsProps): VNode {
+  const searchOptions = parseSearchOptions(currentLocation.value.query)
+  const View = searchOptions.isFollowing ? FollowView : SearchView
+  return <View {...props} searchOptions={searchOptions} />
 }

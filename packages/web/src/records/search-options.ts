@@ -3,6 +3,7 @@
  * the same records.
  */
 import type { InputOf } from '../api.ts'
+import { formatTimeZone } from '../format.ts'
 
 export type Search = InputOf<'records/search'>
 
@@ -60,6 +61,7 @@ export function buildSearch(topic: string, options: SearchOptions, nowMs: number
   return {
     topic,
     filter: filter.trim() === '' ? undefined : filter,
+    timeZone: formatTimeZone(),
     partitions,
     committed,
     order: from === 'newest' || lengthMs !== undefined ? 'newest' : 'oldest',

@@ -74,6 +74,9 @@ export function SearchSummary({ results, search, resume, stop }: SearchSummaryPr
   )
 }
 
+const isWaiting = ({ error, cursor }: TailResults): boolean =>
+  error !== undefined || cursor === undefined
+
 interface FollowSummaryProps {
   readonly followed: TailResults
   readonly isPaused: boolean
@@ -83,8 +86,8 @@ interface FollowSummaryProps {
 export const FollowSummary = ({ followed, isPaused, setPaused }: FollowSummaryProps): VNode => (
   <div class="scan">
     <div class="row">
-      <StatusLabel tone={isPaused || followed.error ? 'plain' : 'good'}>
-        {isPaused ? 'Paused' : followed.error ? 'Waiting' : 'Following'}
+      <StatusLabel tone={isPaused || isWaiting(followed) ? 'plain' : 'good'}>
+        {isPaused ? 'Paused' : isWaiting(followed) ? 'Waiting' : 'Following'}
       </StatusLabel>
       <p>
         <b>{pluralize(followed.records, 'new record')}</b>{' '}
@@ -94,7 +97,7 @@ export const FollowSummary = ({ followed, isPaused, setPaused }: FollowSummaryPr
             `, ${formatNumber(followed.rows.length)} shown`}
           .
           {followed.skipped > 0 &&
-            ` Up to ${formatNumber(followed.skipped)} were skipped because the rate exceeded 200 rows or 4 MB per second.`}
+            ` Skipped up to ${pluralize(followed.skipped, 'record')} because the rate exceeded 200 rows or 4 MB per second.`}
         </span>
       </p>
       <button type="button" class="end" onClick={() => setPaused(!isPaused)}>

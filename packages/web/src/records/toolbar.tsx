@@ -1,5 +1,6 @@
 import type { ComponentChildren, VNode } from 'preact'
 import { useEffect, useRef, useState } from 'preact/hooks'
+import { formatTimeZone } from '../format.ts'
 import { Checkbox, SegmentedControl, Menu, Select } from '../kit/index.ts'
 import { setQuery } from '../location.ts'
 import {
@@ -9,6 +10,9 @@ import {
   wholeNumber,
 } from './search-options.ts'
 
+/** Changes search options in the URL. */
+type Apply = typeof setQuery
+
 const filterToken =
   /("(?:[^"\\]|\\.)*"?|'[^']*'?|\b(?:and|or|not|contains|exists)\b|\b(?:value|key|headers)\.|[=!<>()]+|(?<![\w.-])-?\d[\d.]*(?![\w-]))/i
 
@@ -17,22 +21,22 @@ const tokenClassOf = (token: string): string =>
 
 /** A filter input with syntax highlighting: its text is transparent, over a colored copy. */
 function FilterBox({
-  filter,
+  text,
+  onInput,
   onSubmit,
 }: {
-  readonly filter: string
-  readonly onSubmit: (text: string) => void
+  readonly text: string
+  readonly onInput: (text: string) => void
+  readonly onSubmit: () => void
 }): VNode {
-  const [text, setText] = useState(filter)
   const highlights = useRef<HTMLElement>(null)
-  useEffect(() => setText(filter), [filter])
   return (
     <form
       class="query"
       role="search"
       onSubmit={event => {
         event.preventDefault()
-        onSubmit(text)
+        onSubmit()
       }}
     >
       <svg width="14" height="14" aria-hidden="true">
@@ -53,7 +57,7 @@ function FilterBox({
         autocapitalize="off"
         enterkeyhint="search"
         value={text}
-        onInput={event => setText(event.currentTarget.value)}
+        onInput={event => onInput(event.currentTarget.value)}
         onScroll={event => highlights.current?.scrollTo(event.currentTarget.scrollLeft, 0)}
       />
     </form>
@@ -66,9 +70,11 @@ const checksMax = 64
 function Partitions({
   count,
   chosen,
+  apply,
 }: {
   readonly count: number
   readonly chosen: SearchOptions['partitions']
+  readonly apply: Apply
 }): VNode {
   if (count > checksMax)
     return (
@@ -78,14 +84,14 @@ function Partitions({
         placeholder={`Partitions: all ${count}`}
         value={chosen?.join(', ') ?? ''}
         onChange={event =>
-          setQuery({ partitions: event.currentTarget.value.match(/\d+/g)?.join(',') })
+          apply({ partitions: event.currentTarget.value.match(/\d+/g)?.join(',') })
         }
       />
     )
   const toggle = (partition: number, isOn: boolean): void => {
     const others = chosen?.filter(each => each !== partition) ?? []
     const next = isOn ? [...others, partition].sort((a, b) => a - b) : others
-    setQuery({ partitions: next.join(',') })
+    apply({ partitions: next.join(',') })
   }
   const selectionText =
     chosen === undefined
@@ -101,7 +107,7 @@ function Partitions({
         </>
       }
     >
-      <button type="button" onClick={() => setQuery({ partitions: null })}>
+      <button type="button" onClick={() => apply({ partitions: null })}>
         All
       </button>
       {Array.from({ length: count }, (_, partition) => (
@@ -116,9 +122,9 @@ function Partitions({
   )
 }
 
-function Start({ from, start }: SearchOptions): VNode {
+function Start({ from, start, apply }: SearchOptions & { readonly apply: Apply }): VNode {
   const selectStart = (id: string): void =>
-    setQuery({
+    apply({
       from: id === 'newest' ? null : id,
       start: id === 'time' ? Date.now() - 3_600_000 : null,
     })
@@ -137,10 +143,11 @@ function Start({ from, start }: SearchOptions): VNode {
           aria-label="Start time"
           value={start === undefined ? '' : localTime(start)}
           onChange={({ currentTarget: { value } }) =>
-            Date.parse(value) >= 0 && setQuery({ start: Date.parse(value) })
+            Date.parse(value) >= 0 && apply({ start: Date.parse(value) })
           }
         />
       )}
+      {from === 'time' && <small>{formatTimeZone()}</small>}
       {from === 'offset' && (
         <input
           inputMode="numeric"
@@ -149,7 +156,7 @@ function Start({ from, start }: SearchOptions): VNode {
           placeholder="0"
           value={start ?? ''}
           onChange={event =>
-            setQuery({ start: wholeNumber(event.currentTarget.value.replaceAll(/[,\s]/g, '')) })
+            apply({ start: wholeNumber(event.currentTarget.value.replaceAll(/[,\s]/g, '')) })
           }
         />
       )}
@@ -165,41 +172,51 @@ interface ToolbarProps {
   readonly children?: ComponentChildren
 }
 
-export const Toolbar = ({
+export function Toolbar({
   searchOptions,
   partitionCount,
   onRepeat,
   children,
-}: ToolbarProps): VNode => (
-  <div class="row">
-    <FilterBox
-      filter={searchOptions.filter}
-      onSubmit={filter =>
-        filter === searchOptions.filter ? onRepeat() : setQuery({ filter, at: null })
-      }
-    />
-    {!searchOptions.isFollowing && <Start {...searchOptions} />}
-    {partitionCount > 1 && <Partitions count={partitionCount} chosen={searchOptions.partitions} />}
-    <Select
-      label="Aborted"
-      value={searchOptions.committed}
-      options={[
-        [false, 'shown'],
-        [true, 'hidden'],
-      ]}
-      onChange={isHidden => setQuery({ aborted: isHidden ? 'hidden' : null })}
-    />
-    <SegmentedControl
-      label="Mode"
-      value={searchOptions.isFollowing}
-      options={[
-        [false, 'Search'],
-        [true, 'Follow'],
-      ]}
-      onChange={isOn =>
-        isOn || searchOptions.isFollowing ? setQuery({ mode: isOn ? 'follow' : null }) : onRepeat()
-      }
-    />
-    {children}
-  </div>
-)
+}: ToolbarProps): VNode {
+  const { filter, isFollowing } = searchOptions
+  const [text, setText] = useState(filter)
+  useEffect(() => setText(filter), [filter])
+  const isEdited = text !== filter
+  // Every control also applies the typed filter, so that the list matches what the toolbar shows.
+  const apply: Apply = changes =>
+    setQuery({ ...changes, ...(isEdited && { filter: text, at: null }) })
+  const submit = (): void => (isEdited ? apply({}) : onRepeat())
+  const selectMode = (follows: boolean): void => {
+    if (follows !== isFollowing) apply({ mode: follows ? 'follow' : null })
+    // Restarting an unchanged tail would discard its rows.
+    else if (isEdited || !follows) submit()
+  }
+  return (
+    <div class="row">
+      <FilterBox text={text} onInput={setText} onSubmit={submit} />
+      {!isFollowing && <Start {...searchOptions} apply={apply} />}
+      {partitionCount > 1 && (
+        <Partitions count={partitionCount} chosen={searchOptions.partitions} apply={apply} />
+      )}
+      <Select
+        label="Aborted"
+        value={searchOptions.committed}
+        options={[
+          [false, 'shown'],
+          [true, 'hidden'],
+        ]}
+        onChange={isHidden => apply({ aborted: isHidden ? 'hidden' : null })}
+      />
+      <SegmentedControl
+        label="Mode"
+        value={isFollowing}
+        options={[
+          [false, 'Search'],
+          [true, 'Follow'],
+        ]}
+        onChange={selectMode}
+      />
+      <div onClick={() => isEdited && apply({})}>{children}</div>
+    </div>
+  )
+}

@@ -74,13 +74,13 @@ export function useSearch(search: Search) {
         now = { ...now, rows: now.rows.toSorted((a, b) => sign * (a.timeMs - b.timeMs)) }
       setFound(now)
     }
-    const { filter, ...range } = { ...search, cursor: before.coverage?.cursor }
+    const { filter, timeZone, ...range } = { ...search, cursor: before.coverage?.cursor }
     const reading =
       filter === undefined
         ? readStream('records', { ...range, limit: browsePageRows }, handleLines, stop.signal)
         : readStream(
             'records/search',
-            { ...range, filter, limit: searchPageRows },
+            { ...range, filter, timeZone, limit: searchPageRows },
             handleLines,
             stop.signal,
           )
@@ -106,36 +106,35 @@ export interface TailResults extends RecordList {
   readonly skipped: number
   /** Messages about partitions that are currently unreadable. */
   readonly unread: readonly string[]
+  /** The offsets that the tail has covered; undefined until it has started. */
+  readonly cursor?: string
 }
 
-/** Tails a topic. The calling component must be remounted when the input changes. */
+/**
+ * Tails a topic, and continues where it stopped after a pause, a hidden tab or a lost connection.
+ * The calling component must be remounted when the input changes.
+ */
 export function useTail(
   input: InputOf<'records/follow'>,
   isPaused: boolean,
 ): TailResults & { readonly isRunning: boolean } {
   const [tail, setFollowed] = useState<TailResults>({ ...emptyResults, skipped: 0, unread: [] })
+  const cursor = useRef<string | undefined>(undefined)
   const { error, isRunning } = useStream('records/follow', isPaused ? null : input, {
     restarts: true,
+    resume: first => ({ ...first, cursor: cursor.current }),
     onLines(lines) {
+      cursor.current = lines.at(-1)?.cursor
       for (const line of lines)
         setFollowed(last => {
-          if (line.kind === 'begin') {
-            const interruptionNotices =
-              last.records === 0
-                ? []
-                : ['Following was interrupted. Records produced in the meantime are not listed.']
-            return {
-              ...last,
-              columns: line.columns,
-              notices: [...new Set([...last.notices, ...interruptionNotices])],
-            }
-          }
+          if (line.kind === 'begin') return { ...last, columns: line.columns, cursor: line.cursor }
           return {
             ...last,
             rows: [...line.rows.toReversed(), ...last.rows].slice(0, followedRowsMax),
             records: last.records + line.records,
             skipped: last.skipped + line.skipped,
             unread: line.unread,
+            cursor: line.cursor,
             notices: [...new Set([...last.notices, ...line.notices])].slice(-3),
           }
         })

@@ -42,6 +42,12 @@ const limit = 100
 type List = ResponseOf<'topics'>
 type SelectedTopics = ReadonlyMap<string, TopicRow>
 
+/** Drops the topics that an unfiltered list lacks. One page of several cannot show that. */
+function withoutDeleted(selected: SelectedTopics, list: List | undefined): SelectedTopics {
+  if (list === undefined || list.rows.length < list.total) return selected
+  return new Map(list.rows.filter(row => selected.has(row.name)).map(row => [row.name, row]))
+}
+
 const numeric = (
   title: string,
   sortKey: TopicOrder,
@@ -290,13 +296,14 @@ export function TopicList({
 }): VNode {
   const { response, filter, internal, sort } = useTopics(node)
   const [view, setView] = useQuery<'traffic' | 'balance'>('columns', 'traffic')
-  const [selected, setSelected] = useState<SelectedTopics>(new Map())
+  const [checked, setSelected] = useState<SelectedTopics>(new Map())
+  const selected = filter === '' ? withoutDeleted(checked, response.data) : checked
   return (
     <>
       {heading?.(response.data)}
       <div class="row">
         <SearchBox
-          label="Filter by name"
+          label="Filter by name or state"
           value={filter}
           onChange={text => setQuery({ filter: text, offset: null })}
         />
@@ -307,6 +314,11 @@ export function TopicList({
           Internal topics
         </Checkbox>
         <div class="row end">
+          {selected.size > 0 && (
+            <button type="button" onClick={() => setSelected(new Map())}>
+              Clear selection
+            </button>
+          )}
           {selected.size > 0 && (
             <DialogButton label={`Add partitions to ${pluralize(selected.size, 'topic')}…`}>
               {close => (

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { expect } from 'vitest'
 import { hostileText } from '../sample.ts'
+import { Viewer } from '../viewer.ts'
 import { walk } from '../walk.ts'
 
 const locateRecordRows = page => page.getByRole('group', { name: 'Records' }).locator('tbody tr')
@@ -78,3 +79,83 @@ walk(
     await viewer.sees('has removed everything before 2')
   },
 )
+
+walk('every control of the record toolbar applies the typed filter', async ({ viewer }) => {
+  const { page } = viewer
+  await viewer.open('#/topics/payments/records')
+  const filter = page.getByRole('textbox', { name: 'Filter' })
+  await filter.fill('declined')
+  await viewer.click('Search')
+  await viewer.sees('6 matches')
+  await filter.fill('paid')
+  await page.getByLabel('From').selectOption('oldest')
+  await viewer.sees('24 matches')
+  await filter.fill('ord-880007')
+  await viewer.click('Export')
+  const lines = await saved(viewer, () => viewer.click('1 row as JSON Lines'))
+  expect(JSON.parse(lines).key).toBe('ord-880007')
+  await viewer.click('Close')
+})
+
+walk(
+  'Follow catches up after a pause, lists the newest first, and exports',
+  async ({ cluster, viewer }) => {
+    const { page } = viewer
+    const produce = (...values: string[]) =>
+      cluster.produce('tailed', ...values.map(value => ({ value })))
+    const listed = () => locateRecordRows(page).locator('td:last-child').allTextContents()
+    await cluster.createTopic({ name: 'tailed', partitions: 1, records: [{ value: 'old' }] })
+    await viewer.open('#/topics/tailed/records?mode=follow')
+    await viewer.sees(/^Following$/)
+    await viewer.click('Pause')
+    await produce('a', 'b')
+    await viewer.click('Resume')
+    await locateRecordRows(page).first().hover()
+    await produce('c')
+    await expect.poll(listed, { timeout: 10_000 }).toEqual(['c', 'b', 'a'])
+    await viewer.click('Export')
+    const lines = await saved(viewer, () => viewer.click('New records as JSON Lines'))
+    expect(
+      lines
+        .trimEnd()
+        .split('\n')
+        .map(line => JSON.parse(line).value),
+    ).toEqual(['a', 'b', 'c'])
+    await viewer.click('Close')
+  },
+)
+
+walk('times are shown and read in the named time zone', async ({ cluster, browser }) => {
+  const zone = 'America/Los_Angeles'
+  await using viewer = await Viewer.at(browser, cluster.consoleLink(1), zone)
+  const { page } = viewer
+  await page.setViewportSize({ width: 1280, height: 800 })
+  await viewer.open('#/topics/hostile/records')
+  await viewer.sees(`Times are in ${zone}.`)
+  const shown = await locateRecordRows(page).locator('time').innerText()
+  await page.getByRole('textbox', { name: 'Filter' }).fill(`time = ${shown}`)
+  await viewer.click('Search')
+  await viewer.sees('1 match')
+  expect(await page.evaluate('document.documentElement.scrollWidth')).toBeLessThanOrEqual(1280)
+  await viewer.shoot('records-zone', 'light')
+  await viewer.open('#/groups/billing')
+  await viewer.click('Reset offsets…')
+  await page.getByLabel('Reset to').selectOption('Timestamp')
+  await page.getByLabel(`Time (${zone})`).fill('2026-07-01T10:00')
+  await viewer.sees('2026-07-01T17:00')
+})
+
+walk('Produce keeps the value across Tombstone, and warns about schemas', async ({ viewer }) => {
+  const value = viewer.page.getByRole('textbox', { name: 'Value' })
+  await viewer.open('#/topics/payments/records')
+  await viewer.click(/^Produce(?! again)/)
+  await value.fill('{"total":1}')
+  await viewer.click('Tombstone')
+  await viewer.page.getByRole('group', { name: 'Value encoding' }).getByText('Text').click()
+  expect(await value.inputValue()).toBe('{"total":1}')
+  await viewer.sees('The subject payments-value has a schema, but this value has no schema ID.')
+  await viewer.open('#/topics/_schemas/records')
+  await viewer.click(/^Produce(?! again)/)
+  await viewer.page.getByRole('textbox', { name: 'Key' }).fill('k')
+  await viewer.sees("_schemas stores the schema registry's data")
+})
