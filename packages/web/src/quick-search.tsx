@@ -66,8 +66,7 @@ function Finder({ onClose }: { readonly onClose: () => void }): VNode {
   }
   // Enter may be pressed before the results arrive. Wait for them, since they can rank first.
   useEffect(() => {
-    const isScreenChosen =
-      results[activeIndex]?.kind === 'screen' && (activeIndex > 0 || searchText === '')
+    const isScreenChosen = results[activeIndex]?.kind === 'screen' && (activeIndex > 0 || !text)
     if (!isEnterPressed || !(isCurrent || isScreenChosen)) return
     setEnterPressed(false)
     navigate(activeIndex)

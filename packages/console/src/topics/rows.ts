@@ -80,8 +80,8 @@ export const worstFirst = (a: TopicRow, b: TopicRow): number =>
   byHealth(a, b) || Number(a.isInternal) - Number(b.isInternal) || byName(a, b)
 
 /**
- * True if a lowercase filter is a topic's state, or whole words of an unhealthy one. Looser matching
- * would list every healthy topic for a name such as `sync`.
+ * True if a lowercase filter is a topic's state, or whole words of an unhealthy one. Looser
+ * matching would list every healthy topic for a name such as `sync`.
  */
 export function namesState(searchText: string, { state }: TopicRow): boolean {
   const text = state.text.toLowerCase()

@@ -42,12 +42,6 @@ const limit = 100
 type List = ResponseOf<'topics'>
 type SelectedTopics = ReadonlyMap<string, TopicRow>
 
-/** Drops the topics that an unfiltered list lacks. One page of several cannot show that. */
-function withoutDeleted(selected: SelectedTopics, list: List | undefined): SelectedTopics {
-  if (list === undefined || list.rows.length < list.total) return selected
-  return new Map(list.rows.filter(row => selected.has(row.name)).map(row => [row.name, row]))
-}
-
 const numeric = (
   title: string,
   sortKey: TopicOrder,
@@ -296,8 +290,7 @@ export function TopicList({
 }): VNode {
   const { response, filter, internal, sort } = useTopics(node)
   const [view, setView] = useQuery<'traffic' | 'balance'>('columns', 'traffic')
-  const [checked, setSelected] = useState<SelectedTopics>(new Map())
-  const selected = filter === '' ? withoutDeleted(checked, response.data) : checked
+  const [selected, setSelected] = useState<SelectedTopics>(new Map())
   return (
     <>
       {heading?.(response.data)}
@@ -314,11 +307,6 @@ export function TopicList({
           Internal topics
         </Checkbox>
         <div class="row end">
-          {selected.size > 0 && (
-            <button type="button" onClick={() => setSelected(new Map())}>
-              Clear selection
-            </button>
-          )}
           {selected.size > 0 && (
             <DialogButton label={`Add partitions to ${pluralize(selected.size, 'topic')}…`}>
               {close => (

@@ -54,16 +54,6 @@ walk(
   },
 )
 
-walk('a deleted topic leaves the selection', async ({ cluster, viewer }) => {
-  await cluster.createTopic({ name: 'short-lived', partitions: 1 })
-  await viewer.open('#/topics')
-  for (const name of ['short-lived', 'payments'])
-    await viewer.page.getByRole('row').filter({ hasText: name }).getByRole('checkbox').check()
-  await cluster.deleteTopic('short-lived')
-  await viewer.sees('Add partitions to 1 topic…')
-  await viewer.click('Clear selection')
-})
-
 walk("a phone shows a record's key and a setting's value", async ({ viewer }) => {
   const cellOf = (table: string, column: number) =>
     viewer.page.getByRole('group', { name: table }).locator('td').nth(column)
