@@ -88,3 +88,11 @@ test('after a kill, Overview lists the least healthy topic first, and Why opens 
   expect(clicked).toMatchObject({ incident: { id: verdict.incidentId }, incidentCount: 1 })
   expect(await api.request('why?event=m0.99')).toMatchObject({ isEventMissing: true })
 })
+
+test('without a quorum, Overview names the nodes whose groups are missing', async () => {
+  const { api } = await open()
+  await cluster.kill(2)
+  await expect
+    .poll(async () => (await api.request('overview')).groups.silent, waitOptions)
+    .toContain(2)
+})
