@@ -92,6 +92,11 @@ export class RegistryClient {
     return listOf(await this.#request('GET', url), isInteger)
   }
 
+  /** Returns the subjects under which a schema ID is registered. */
+  async subjectsOf(id: string): Promise<string[]> {
+    return listOf(await this.#request('GET', `/schemas/ids/${segment(id)}/subjects`), isString)
+  }
+
   /** Returns null for any 404, because older registries have no route for GUIDs. */
   async schema(name: SchemaName, options: ReadOptions = {}): Promise<RegisteredSchema | null> {
     return this.#fetchSchema(name, options).catch((error: unknown) => {

@@ -168,7 +168,7 @@ export interface Streamed<Line> extends QueryState<Line> {
   readonly isRunning: boolean
 }
 
-interface StreamOptions<Line> {
+interface StreamOptions<Line, Input> {
   /** Receives every line, whereas `data` holds only the last. */
   readonly onLines?: (lines: readonly Line[]) => void
   /**
@@ -176,6 +176,8 @@ interface StreamOptions<Line> {
    * fails.
    */
   readonly restarts?: boolean
+  /** Returns the input for each connection, so that a restart can add a cursor. */
+  readonly resume?: (input: Input) => Input
 }
 
 /**
@@ -185,7 +187,7 @@ interface StreamOptions<Line> {
 export function useStream<P extends StreamPath>(
   path: P,
   input: InputOf<P> | null,
-  { onLines, restarts = false }: StreamOptions<ResponseOf<P>> = {},
+  { onLines, restarts = false, resume }: StreamOptions<ResponseOf<P>, InputOf<P>> = {},
 ): Streamed<ResponseOf<P>> {
   type StreamState = Streamed<ResponseOf<P>> & { readonly key?: string }
   const key = JSON.stringify([path, input])
@@ -204,7 +206,7 @@ export function useStream<P extends StreamPath>(
     }
     return repeat(
       async abort => {
-        const error = await readStream(path, input, handleLines, abort).then(
+        const error = await readStream(path, resume?.(input) ?? input, handleLines, abort).then(
           () => undefined,
           asApiError,
         )

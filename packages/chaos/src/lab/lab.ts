@@ -236,7 +236,7 @@ export class Lab implements LabControls {
     const [lost, duplicated] = [now.lost - before.lost, now.duplicated - before.duplicated]
     const acknowledged = formatCount(now.acknowledged - before.acknowledged, 'acknowledged record')
     const lossSummary = `${lost === 0 ? 'none' : lost} of ${acknowledged} ${lost <= 1 ? 'was' : 'were'} lost`
-    return `In this lesson ${lossSummary}${duplicated === 0 ? '' : `, and ${duplicated} were duplicated`}. ${lesson.conclusion}`
+    return `In this lesson ${lossSummary}${duplicated === 0 ? '' : `, and ${duplicated} ${duplicated === 1 ? 'was' : 'were'} duplicated`}. ${lesson.conclusion}`
   }
 
   async #configure(settings: Readonly<Record<string, string>>): Promise<void> {

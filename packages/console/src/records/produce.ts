@@ -13,6 +13,7 @@ import { action, type RequestContext } from '../route.ts'
 import { Content } from './content.ts'
 import { locationFields, readRecord } from './one-record.ts'
 import { fetchCleanupPolicy } from './cleanup-policy.ts'
+import { schemaWarnings } from './schema-warnings.ts'
 
 const encodedField = nullable(
   shape({
@@ -138,7 +139,7 @@ async function previewProduce(
       ? ''
       : `${value === null ? ' with' : ' and'} ${pluralize(headers.length, 'header')}`
   const partitionText = chosen === undefined ? 'any partition' : `partition ${chosen}`
-  const warnings: string[] = []
+  const warnings = await schemaWarnings(context, topic, { key, value, headers })
   if (keyPartition !== undefined && chosen !== keyPartition)
     warnings.push(
       `Kafka's default partitioner assigns this key to partition ${keyPartition}, so the key may end up in two partitions.`,

@@ -9,7 +9,7 @@ import {
   formatSize,
   formatNumber,
   pluralize,
-  joinWithAnd,
+  formatNodeList,
   formatCoarseDuration,
   unknownText,
 } from '../format.ts'
@@ -78,7 +78,7 @@ function Connections(): VNode {
           <>
             <UnresponsiveNotice nodes={silent} />
             {unable.length > 0 && (
-              <Notice>{`Node ${joinWithAnd(unable)} cannot list connections: Apache Kafka and older Trimaran versions do not support this request.`}</Notice>
+              <Notice>{`Connections cannot be listed on ${formatNodeList(unable)}: Apache Kafka and older Trimaran versions do not support this request.`}</Notice>
             )}
             {omitted > 0 && (
               <Notice>{`Nodes report only their busiest clients; ${formatNumber(omitted)} more are omitted.`}</Notice>

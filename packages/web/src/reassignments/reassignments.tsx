@@ -8,7 +8,7 @@ import {
   formatNumber,
   pluralize,
   formatDuration,
-  joinWithAnd,
+  formatNodeList,
   unknownText,
 } from '../format.ts'
 import { byteRateOptions, useNumberField } from '../inputs.tsx'
@@ -93,11 +93,11 @@ const partitionLink = ({
 function ReassignmentState({ down, waitsFor }: ReassignmentRow): VNode {
   if (down.length > 0)
     return (
-      <StatusLabel tone="warn">{`Waiting for node ${joinWithAnd(down)}, which is down`}</StatusLabel>
+      <StatusLabel tone="warn">{`Waiting for ${formatNodeList(down)}, which ${down.length === 1 ? 'is' : 'are'} down`}</StatusLabel>
     )
   return (
     <StatusLabel>
-      {waitsFor.length === 0 ? 'Completing' : `Replicating to node ${joinWithAnd(waitsFor)}`}
+      {waitsFor.length === 0 ? 'Completing' : `Replicating to ${formatNodeList(waitsFor)}`}
     </StatusLabel>
   )
 }
