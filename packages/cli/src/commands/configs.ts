@@ -1,4 +1,5 @@
 import { apis, errorCodes, type IncomingResponseOf } from '@trimaran/protocol'
+import { dynamicKeysProblem } from '@trimaran/config/dynamic-keys'
 import { ignoredKeyWarnings } from '@trimaran/config/ignored-keys'
 import { printable } from '@trimaran/common/printable'
 import { formatKafkaError, type ClusterClient, type KafkaConnection } from '@trimaran/client'
@@ -85,6 +86,13 @@ async function fetchConfigs(
   return result.configs
 }
 
+function requireKnownKeys({ resourceType }: ConfigResource, keys: readonly string[]): void {
+  const isTopic = resourceType === resourceTypes.topics
+  if (!isTopic && resourceType !== resourceTypes.brokers) return
+  const problem = dynamicKeysProblem(isTopic ? 'topic' : 'broker', keys)
+  if (problem !== null) throw new CliError(printable(problem))
+}
+
 function warnAboutIgnoredKeys(dynamicKeys: readonly string[]): void {
   for (const warning of ignoredKeyWarnings(dynamicKeys)) printWarning(warning)
 }
@@ -149,6 +157,10 @@ export async function alter(
   const configs = [...settings, ...options.delete.map(resetToDefault)]
   if (configs.length === 0)
     throw new UsageError('Nothing to change. Specify --set key=value or --delete key.')
+  requireKnownKeys(
+    resource,
+    settings.map(([key]) => key),
+  )
   await withClient(options, async client => {
     const connection = await connectionFor(client, resource)
     const keys = configs.map(([key]) => key)

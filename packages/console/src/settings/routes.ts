@@ -1,5 +1,5 @@
 /** The settings of a topic, of a node, and of all nodes. */
-import { requireSuccess, ResponseError } from '@trimaran/admin/client'
+import { requireSuccess } from '@trimaran/admin/client'
 import {
   alterConfigs,
   brokerResource,
@@ -10,9 +10,10 @@ import {
   type ConfigChange,
   type ConfigResource,
 } from '@trimaran/admin/configs'
+import { RequestRound } from '@trimaran/admin/request-round'
 import type { KafkaConnection } from '@trimaran/client'
 import { isAuthorizationErrorCode } from '@trimaran/client/outcome'
-import { pluralize } from '@trimaran/diagnostics/format'
+import { formatNodeList, pluralize } from '@trimaran/diagnostics/format'
 import { equivalentCommand } from '../equivalent-command.ts'
 import { configValue, mapOf, nullable, oneOf, text, type Input } from '../input.ts'
 import { HttpError } from '../http-error.ts'
@@ -21,7 +22,8 @@ import { action, get, type RequestContext } from '../route.ts'
 import { loadAuthorizedView } from '../authorized-view.ts'
 import { throwOnValidationError } from '../topics/checks.ts'
 import { byName, buildTopicRow } from '../topics/rows.ts'
-import { dataLossWarning, settingWarnings } from './warnings.ts'
+import { nodeIdsOf } from '../reassignments/status.ts'
+import { convertToKeyUnit, describeChange, type DescribedConfigs } from './effects.ts'
 
 export type Source = keyof typeof configSources | 'unknown'
 
@@ -123,30 +125,46 @@ async function fetchSettings(context: RequestContext, settingsOwner: Owner): Pro
   return rows.sort((a, b) => rank(a) - rank(b) || byName(a, b))
 }
 
-/** Converts a fallback to the key's unit: `retention.ms` may fall back to `log.retention.hours`. */
-function convertToKeyUnit(
-  key: string,
-  { name, value }: { readonly name: string; readonly value: string | null },
-): string | null {
-  const factor = name.endsWith('.hours') ? 3_600_000 : name.endsWith('.minutes') ? 60_000 : 1
-  if (value === null || factor === 1 || !key.endsWith('.ms')) return value
-  return String(Number(value) < 0 ? -1 : Number(value) * factor)
-}
-
 const secretKey = /password|secret|jaas|\.key$|credential/i
-const hidden = '(hidden)'
 
 /** Returns null if reading is denied. A user can have ALTER_CONFIGS without DESCRIBE_CONFIGS. */
-async function fetchReadableSettings(
-  context: RequestContext,
-  settingsOwner: Owner,
-): Promise<ReadonlyMap<string, SettingRow> | null> {
-  try {
-    return new Map((await fetchSettings(context, settingsOwner)).map(row => [row.name, row]))
-  } catch (error) {
-    if (error instanceof ResponseError && isAuthorizationErrorCode(error.status.errorCode))
-      return null
-    throw error
+async function fetchReadableConfigs(
+  connection: KafkaConnection,
+  resource: ConfigResource,
+): Promise<DescribedConfigs | null> {
+  const [result] = await describeConfigs(connection, [resource], { includeSynonyms: true })
+  if (result === undefined || isAuthorizationErrorCode(result.errorCode)) return null
+  requireSuccess(result)
+  return result.configs
+}
+
+/**
+ * Reads the configs of every node. The cluster-wide resource lists only the keys that are set on
+ * it, so it shows neither effective values nor overrides.
+ */
+async function fetchNodeConfigs({ client }: RequestContext) {
+  const round = new RequestRound(client)
+  const metadata = await round.metadata(null)
+  const responses = await Promise.all(
+    nodeIdsOf(metadata).map(async nodeId => {
+      const configs = await round.request(nodeId, node =>
+        fetchReadableConfigs(node, brokerResource(String(nodeId))),
+      )
+      return configs === null ? [] : [{ nodeId, configs }]
+    }),
+  )
+  const nodes = responses.flat()
+  const newTopicFactor = nodes[0]?.configs.find(({ name }) => name === 'default.replication.factor')
+  const factors = [
+    metadata.brokers.length,
+    Number(newTopicFactor?.value),
+    ...metadata.topics.map(({ partitions }) => partitions[0]?.replicaNodes.length ?? 0),
+  ].filter(factor => factor > 1)
+  return {
+    nodes,
+    unresponsive: round.unresponsive,
+    /** The lowest replication factor that has a replica to spare, now or for a new topic. */
+    replicas: factors.length === 0 ? 1 : factors.reduce((a, b) => Math.min(a, b)),
   }
 }
 
@@ -176,72 +194,76 @@ async function fetchReplicationFactor(
   return view.topics[0] === undefined ? null : buildTopicRow(view, view.topics[0]).replicationFactor
 }
 
+async function previewChanges(context: RequestContext, input: Input<typeof changeFields>) {
+  // The config tables are large, and no other route needs them.
+  const [{ builtInDefault, dynamicKeysProblem }, { ignoredKeyWarnings }] = await Promise.all([
+    import('@trimaran/config/dynamic-keys'),
+    import('@trimaran/config/ignored-keys'),
+  ])
+  const changes = [...input.settings]
+  if (changes.length === 0)
+    throw new HttpError(400, 'settings is empty, so there is nothing to change.')
+  const keysToSet = changes.flatMap(([key, value]) => (value === null ? [] : key))
+  const problem = dynamicKeysProblem(input.of === 'topic' ? 'topic' : 'broker', keysToSet)
+  if (problem !== null) throw new HttpError(400, problem)
+  const resource = toConfigResource(input)
+  const source = overrideSourceOf(resource)
+  const connection = await connectionFor(context, input)
+  const results = await alterConfigs(connection, [resource], changes, { validateOnly: true })
+  await throwOnValidationError(context, permissionsFor('alterConfigs')(input), results)
+  const configs = await fetchReadableConfigs(connection, resource)
+  const cluster = source === configSources.allBrokers ? await fetchNodeConfigs(context) : null
+  const replicas = cluster?.replicas ?? (await fetchReplicationFactor(context, input))
+  const affected = cluster?.nodes.length ? cluster.nodes : [{ configs: configs ?? [] }]
+  const isSecret = (key: string): boolean =>
+    affected[0]?.configs.find(({ name }) => name === key)?.isSensitive ?? secretKey.test(key)
+  const steps = changes.map(([key, value]) => {
+    const change = {
+      key,
+      value,
+      source,
+      isSecret: isSecret(key),
+      builtInDefault: builtInDefault(key),
+    }
+    return describeChange(change, affected, formatResourceLabel(input), replicas)
+  })
+  const sentences = steps.flatMap(step => step.sentences)
+  const losses = steps.flatMap(step => step.losses)
+  const unread = cluster?.unresponsive.length
+    ? [
+        `The values on ${formatNodeList(cluster.unresponsive)} could not be read, so the effect there is unknown.`,
+      ]
+    : []
+  const ignored = input.of === 'node' ? ignoredKeyWarnings(keysToSet) : []
+  const warnings = [
+    ...new Set([...losses, ...steps.flatMap(step => step.warnings), ...ignored, ...unread]),
+  ]
+  const rollbackChanges = changes.map(([key]): ConfigChange => [
+    key,
+    configs?.find(each => each.name === key && each.configSource === source)?.value ?? null,
+  ])
+  return {
+    sentences,
+    warnings,
+    command: commandOfChanges(
+      context,
+      input,
+      changes.map(([key, value]) => [key, value !== null && isSecret(key) ? 'SECRET' : value]),
+    ),
+    /** The rollback command, which restores the old values; null if they are not known. */
+    wayBack:
+      configs === null || changes.some(([key]) => isSecret(key))
+        ? null
+        : commandOfChanges(context, input, rollbackChanges),
+    basis: { subject: 'The current value', state: [sentences, warnings, rollbackChanges] },
+    ...(losses.length > 0 && { confirm: input.name }),
+  }
+}
+
 const changeSettings = action({
   input: changeFields,
   permissions: input => permissionsFor('alterConfigs')(input),
-  async preview(context, input) {
-    const changes = [...input.settings]
-    if (changes.length === 0)
-      throw new HttpError(400, 'settings is empty, so there is nothing to change.')
-    const results = await alterConfigs(
-      await connectionFor(context, input),
-      [toConfigResource(input)],
-      changes,
-      { validateOnly: true },
-    )
-    await throwOnValidationError(context, permissionsFor('alterConfigs')(input), results)
-    const [currentSettings, replicas] = await Promise.all([
-      fetchReadableSettings(context, input),
-      fetchReplicationFactor(context, input),
-    ])
-    const isSecret = (key: string): boolean =>
-      currentSettings?.get(key)?.isSecret ?? secretKey.test(key)
-    const steps = changes.map(([key, value]) => {
-      const old = currentSettings?.get(key)
-      // The value after the change. It is undefined if a removed override has no known fallback, as
-      // for cluster-wide settings, whose fallback differs from node to node.
-      const to = value ?? (old?.isOwn === false ? old.value : old?.fallback?.value)
-      const displayValue = (each: string | null): string =>
-        isSecret(key) ? hidden : each === '' ? 'empty' : (each ?? 'not set')
-      const from = old === undefined ? '' : ` from ${displayValue(old.value)}`
-      const target = to === undefined ? 'its default' : displayValue(to)
-      // If the new value is unknown, assume the one that would delete the most records.
-      const mayLose =
-        to === undefined &&
-        dataLossWarning(
-          key,
-          old?.value ?? null,
-          key.endsWith('policy') ? 'compact,delete' : '0',
-        ) !== null
-      return {
-        sentence: `${key} of ${formatResourceLabel(input)} changes${from} to ${target}.`,
-        loss: mayLose
-          ? `Records will be deleted if the default value of ${key} retains less data than the current value.`
-          : dataLossWarning(key, old?.value ?? null, to ?? null),
-        warnings: typeof to === 'string' ? settingWarnings(key, to, replicas) : [],
-      }
-    })
-    const losses = steps.flatMap(step => step.loss ?? [])
-    const rollbackChanges = changes.map(([key]): ConfigChange => [
-      key,
-      currentSettings?.get(key)?.isOwn ? (currentSettings.get(key)?.value ?? null) : null,
-    ])
-    return {
-      sentences: steps.map(step => step.sentence),
-      warnings: [...losses, ...steps.flatMap(step => step.warnings)],
-      command: commandOfChanges(
-        context,
-        input,
-        changes.map(([key, value]) => [key, value !== null && isSecret(key) ? 'SECRET' : value]),
-      ),
-      /** The rollback command, which restores the old values; null if they are not known. */
-      wayBack:
-        currentSettings === null || changes.some(([key]) => isSecret(key))
-          ? null
-          : commandOfChanges(context, input, rollbackChanges),
-      ...(losses.length > 0 && { confirm: input.name }),
-    }
-  },
+  preview: previewChanges,
   async run(context, input, { wayBack }) {
     const results = await alterConfigs(
       await connectionFor(context, input),

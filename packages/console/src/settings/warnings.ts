@@ -18,7 +18,7 @@ const unsyncedWarning =
   'Unless flush.messages is 1, a power failure can then lose acks=all writes whose replicas share a machine.'
 const asTopicKey = (key: string): string => topicKeys.get(key) ?? key
 
-/** `replicas` is the topic's replication factor; null for a broker config. */
+/** `replicas` is the replication factor of the affected topics, or null if it is unknown. */
 export function settingWarnings(key: string, rawValue: string, replicas: number | null): string[] {
   const value = rawValue.trim().toLowerCase()
   const number = Number(value)
