@@ -9,7 +9,7 @@ import { CliError } from '@trimaran/common/tool'
 import { errorCodes } from '@trimaran/protocol'
 import { electLeaders, type PartitionOutcome } from '../partitions.ts'
 import {
-  cancelReassignments,
+  cancelKeepingLeaders,
   copyProgress,
   type ReassignmentState,
   reassignmentState,
@@ -106,7 +106,7 @@ export async function cancelMoves(
     removing.some(id => ids?.includes(id) ?? true),
   )
   if (moves.length > 0)
-    requireAccepted(await cancelReassignments(client, moves), 'restored to its original replicas')
+    requireAccepted(await cancelKeepingLeaders(client, moves), 'restored to its original replicas')
   await removeThrottleIfIdle(client)
   return moves.length
 }

@@ -2,6 +2,7 @@
 import type { Metadata, TopicMetadata } from '@trimaran/client'
 import { toPartitionName } from '@trimaran/client/partition-name'
 import { CliError, UsageError } from '@trimaran/common/tool'
+import { targetReplicas, type ActiveReassignment } from './reassignments.ts'
 
 /** The target assignment of one partition. The first replica is the preferred leader. */
 export interface PartitionAssignment {
@@ -132,6 +133,20 @@ export const currentAssignments = (topics: readonly TopicMetadata[]): PartitionA
         replicas: replicaNodes,
       })),
   )
+
+/**
+ * Returns the assignments that will hold once the reassignments in progress complete. Plans must
+ * start from these, because the metadata of a moving partition lists its old and its new replicas.
+ * List the reassignments before fetching `topics`, so that none completes unnoticed in between.
+ */
+export const targetAssignments = (
+  topics: readonly TopicMetadata[],
+  inProgress: ReadonlyMap<string, ActiveReassignment>,
+): PartitionAssignment[] =>
+  currentAssignments(topics).map(each => {
+    const move = inProgress.get(toPartitionName(each))
+    return move === undefined ? each : { ...each, replicas: targetReplicas(move) }
+  })
 
 /**
  * Assigns partitions to brokers round-robin, which spreads preferred leaders evenly. Followers are

@@ -1,5 +1,5 @@
 /** Starts and cancels reassignments, and reports their progress. */
-import type { AssignedPartition, ClusterClient } from '@trimaran/client'
+import type { AssignedPartition, ClusterClient, TopicMetadata } from '@trimaran/client'
 import { toPartitionName, partitionName } from '@trimaran/client/partition-name'
 import { errorCodes } from '@trimaran/protocol'
 import {
@@ -12,7 +12,12 @@ import {
 } from './log-dir-moves.ts'
 import type { PartitionOutcome } from '../partitions.ts'
 import type { PartitionAssignment } from './reassign-plan.ts'
-import { alterReassignments, listReassignments } from './reassignments.ts'
+import {
+  alterReassignments,
+  listReassignments,
+  originalReplicas,
+  type ActiveReassignment,
+} from './reassignments.ts'
 import { setLogDirThrottle, setThrottles, distinctTopics } from './replication-throttles.ts'
 
 export interface StartOptions {
@@ -63,6 +68,68 @@ export async function cancelReassignments(
     partitions.map(({ topic, partition }) => ({ topic, partition, replicas: null })),
   )
   return outcomes.filter(({ errorCode }) => errorCode !== errorCodes.NO_REASSIGNMENT_IN_PROGRESS)
+}
+
+/** A reassignment to cancel, and the replicas that its partition has afterwards. */
+export interface Cancellation extends ActiveReassignment {
+  readonly restored: readonly number[]
+}
+
+/**
+ * As in Kafka, a reassignment lists its target replicas first and does not record the original
+ * order. Cancelling a move from 1,2 to 2,3 therefore leaves 2,1, and leadership would then move to
+ * node 2. Where the order was lost, the current leader becomes the preferred leader instead.
+ */
+export function planCancellations(
+  reassignments: readonly ActiveReassignment[],
+  topics: readonly TopicMetadata[],
+): Cancellation[] {
+  const leaders = new Map(
+    topics.flatMap(({ name, partitions }) =>
+      partitions.map(each => [partitionName(name ?? '', each.partitionIndex), each.leaderId]),
+    ),
+  )
+  return reassignments.map(move => {
+    const original = originalReplicas(move)
+    const leader = leaders.get(toPartitionName(move))
+    const isOrderKept = original.every(id => move.removing.includes(id))
+    const leaderFirst = original.toSorted((a, b) => Number(b === leader) - Number(a === leader))
+    return { ...move, restored: isOrderKept ? original : leaderFirst }
+  })
+}
+
+/** Like `cancelReassignments`, but also puts the replicas in the planned order. */
+export async function applyCancellations(
+  client: ClusterClient,
+  cancellations: readonly Cancellation[],
+): Promise<PartitionOutcome[]> {
+  const outcomes = await cancelReassignments(client, cancellations)
+  const cancelled = new Set(
+    outcomes.filter(({ errorCode }) => errorCode === errorCodes.NONE).map(toPartitionName),
+  )
+  const reorderings = cancellations
+    .filter(each => cancelled.has(toPartitionName(each)))
+    .filter(each => each.restored[0] !== originalReplicas(each)[0])
+    .map(({ topic, partition, restored }) => ({ topic, partition, replicas: restored }))
+  if (reorderings.length === 0) return outcomes
+  const failures = new Map(
+    (await alterReassignments(client, reorderings))
+      .filter(({ errorCode }) => errorCode !== errorCodes.NONE)
+      .map(each => {
+        const errorMessage = `The reassignment of ${toPartitionName(each)} was cancelled, but its preferred leader was not restored. ${each.errorMessage ?? ''}`
+        return [toPartitionName(each), { ...each, errorMessage: errorMessage.trim() }]
+      }),
+  )
+  return outcomes.map(each => failures.get(toPartitionName(each)) ?? each)
+}
+
+/** Cancels reassignments without moving leadership. See `planCancellations`. */
+export async function cancelKeepingLeaders(
+  client: ClusterClient,
+  reassignments: readonly ActiveReassignment[],
+): Promise<PartitionOutcome[]> {
+  const { topics } = await client.metadata(distinctTopics(reassignments))
+  return applyCancellations(client, planCancellations(reassignments, topics))
 }
 
 /** `elsewhere`: no reassignment is in progress, but the replicas differ from the target. */

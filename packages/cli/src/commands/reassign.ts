@@ -17,11 +17,11 @@ import {
   table,
 } from '@trimaran/terminal/output'
 import {
-  currentAssignments,
   parseBrokers,
   planJson,
   proposeAssignments,
   parsePlan,
+  targetAssignments,
   withLogDirs,
   type PartitionAssignment,
 } from '@trimaran/admin/reassign-plan'
@@ -29,7 +29,7 @@ import { readText } from '@trimaran/terminal/read-text'
 import { withClient } from '@trimaran/terminal/with-client'
 import type { ClientCommandOptions } from '../program/options.ts'
 import {
-  cancelReassignments,
+  cancelKeepingLeaders,
   reassignmentProgress,
   startReassignments,
   type ReassignmentProgress,
@@ -167,12 +167,15 @@ async function execute(
   moves: readonly PartitionAssignment[],
   options: ReassignOptions,
 ): Promise<void> {
+  const inProgress = await listReassignments(client, null)
   const topics = await fetchTopics(
     client,
     moves.map(({ topic }) => topic),
   )
   const plannedNames = new Set(moves.map(toPartitionName))
-  const before = currentAssignments(topics).filter(each => plannedNames.has(toPartitionName(each)))
+  const before = targetAssignments(topics, inProgress).filter(each =>
+    plannedNames.has(toPartitionName(each)),
+  )
   const logDirNodes = distinctNodes(logDirTargets(moves))
   if (options.logDirThrottle !== undefined && logDirNodes.length === 0)
     printNotice('--log-dir-throttle has no effect, because the plan names no log directory.')
@@ -438,7 +441,7 @@ async function cancel(
     (topics.length === 0 || topics.includes(each.topic)) &&
     (partition === undefined || each.partition === partition)
   const moving = [...(await listReassignments(client, null)).values()].filter(isSelected)
-  const outcomes = await cancelReassignments(client, moving)
+  const outcomes = await cancelKeepingLeaders(client, moving)
   const logDirMoves = (await visibleLogDirMoves(client)).filter(isSelected)
   await requestLogDirMoves(client, logDirMoves.map(toCancellation))
   const items = [
@@ -459,13 +462,14 @@ async function generate(
   topics: readonly string[],
   options: ReassignOptions,
 ): Promise<void> {
+  const inProgress = await listReassignments(client, null)
   const metadata = await client.metadata(topics.length === 0 ? null : [])
   const brokers =
     options.brokers === undefined
       ? metadata.brokers.map(({ nodeId }) => nodeId)
       : parseBrokers('--brokers', options.brokers)
   const named = topics.length === 0 ? metadata.topics : await fetchTopics(client, topics)
-  const current = currentAssignments(named)
+  const current = targetAssignments(named, inProgress)
   const proposed = proposeAssignments(current, brokers, metadata, options.replicationFactor)
   if (options.json === true) {
     printJson({

@@ -45,7 +45,7 @@ export function getAuthorizedQuorum(userView: AuthorizedView): QuorumSummary | n
     const node = outdated.has(nodeId) ? null : userView.node(nodeId)
     if (node?.facts && !node.isUnresponsive) facts.set(nodeId, node.facts)
   }
-  return summarizeQuorum(facts, userView.quorum, userView.sampledMs)
+  return summarizeQuorum(facts, userView.quorum, userView.sampledMs, userView.downNodes)
 }
 
 /**
@@ -56,6 +56,7 @@ export function summarizeQuorum(
   facts: ReadonlyMap<NodeId, NodeInfo>,
   described: Quorum | null,
   nowMs: number,
+  downNodes: readonly NodeId[] = [],
 ): QuorumSummary | null {
   // A partitioned leader still reports itself as leader for a while, so the highest epoch wins.
   const [newest] = [...facts.values()]
@@ -68,7 +69,8 @@ export function summarizeQuorum(
     )
   const view = described === null ? newest : toQuorumView(described, nowMs)
   if (view === undefined) return null
-  const leaderId = view.leaderId < 0 ? null : view.leaderId
+  // Without a majority no new epoch begins, so a voter keeps reporting the leader that it has lost.
+  const leaderId = view.leaderId < 0 || downNodes.includes(view.leaderId) ? null : view.leaderId
   const hasLeaderReport = described !== null || view.role === 'leader'
   const describeVoter = ({ nodeId }: { readonly nodeId: NodeId }): Voter => {
     const reported = facts.get(nodeId)

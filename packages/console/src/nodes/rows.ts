@@ -85,6 +85,8 @@ const states: Readonly<Record<NodeHealth, HealthLabel>> = {
   down: { tone: 'bad', text: 'Down' },
 }
 
+export const downState: NodeRow['state'] = { health: 'down', ...states.down }
+
 const unreachableState: HealthLabel = {
   tone: 'plain',
   text: 'Up, but unreachable from the console',

@@ -2,9 +2,9 @@
 import { requireSuccess } from '@trimaran/admin/client'
 import { describeConfigs, topicResource } from '@trimaran/admin/configs'
 import { RequestRound } from '@trimaran/admin/request-round'
-import type { PartitionAssignment } from '@trimaran/admin/reassign-plan'
+import { targetAssignments, type PartitionAssignment } from '@trimaran/admin/reassign-plan'
 import { startReassignments } from '@trimaran/admin/reassignment-control'
-import { listReassignments } from '@trimaran/admin/reassignments'
+import { listReassignments, originalReplicas, targetReplicas } from '@trimaran/admin/reassignments'
 import { releaseThrottle, distinctTopics } from '@trimaran/admin/replication-throttles'
 import type { ClusterClient, Metadata } from '@trimaran/client'
 import { formatKafkaError } from '@trimaran/client/outcome'
@@ -26,6 +26,8 @@ interface Change {
   readonly partition: number
   readonly from: readonly number[]
   readonly to: readonly number[]
+  /** The replication factor before this change. During a reassignment, that of its target. */
+  readonly factor: number
   readonly hasLeader: boolean
   readonly adding: readonly number[]
   /** The size of one replica; null if no node reports it. */
@@ -49,9 +51,18 @@ export async function requireTopics(client: ClusterClient, names: readonly strin
   }
 }
 
+/** Reads the state that a plan is based on, for the named topics or, if null, for all. */
+export async function readAssignments(client: ClusterClient, names: readonly string[] | null) {
+  const inProgress = await listReassignments(client, null)
+  const metadata = await (names === null ? client.metadata(null) : requireTopics(client, names))
+  return { inProgress, metadata, targets: targetAssignments(metadata.topics, inProgress) }
+}
+
+type Assignments = Awaited<ReturnType<typeof readAssignments>>
+
 function toReplicaChanges(
   moves: readonly PartitionAssignment[],
-  metadata: Metadata,
+  { metadata, inProgress }: Assignments,
 ): Omit<Change, 'bytes'>[] {
   const known = new Map(
     listPartitionPlacements(metadata.topics).map(each => [toPartitionName(each), each]),
@@ -66,18 +77,19 @@ function toReplicaChanges(
     seen.add(name)
     if (new Set(to).size < to.length)
       throw new HttpError(400, `The replica list of ${name} contains a duplicate node.`)
-    const adding = to.filter(id => !current.replicas.includes(id))
-    const unavailable = adding.filter(id => !live.includes(id))
+    const move = inProgress.get(name)
+    const from = move === undefined ? current.replicas : originalReplicas(move)
+    const factor = (move === undefined ? from : targetReplicas(move)).length
+    const adding = to.filter(id => !from.includes(id))
+    const unavailable = to.filter(id => !current.replicas.includes(id) && !live.includes(id))
     if (unavailable.length > 0)
       throw new HttpError(
         400,
         `Partition ${name} cannot be assigned to ${nodesText(unavailable)}. ` +
           `New replicas must be on running brokers: ${nodesText(live)}.`,
       )
-    if (to.join() === current.replicas.join()) return []
-    return [
-      { topic, partition, from: current.replicas, to, adding, hasLeader: current.leader >= 0 },
-    ]
+    if (move === undefined && to.join() === from.join()) return []
+    return [{ topic, partition, from, to, factor, adding, hasLeader: current.leader >= 0 }]
   })
 }
 
@@ -101,7 +113,7 @@ async function replicationFactorWarnings(
   client: ClusterClient,
   changes: readonly Change[],
 ): Promise<string[]> {
-  const reduced = changes.filter(({ from, to }) => to.length < from.length)
+  const reduced = changes.filter(({ factor, to }) => to.length < factor)
   if (reduced.length === 0) return []
   const resources = distinctTopics(reduced).map(topicResource)
   const results = await describeConfigs(client, resources, { keys: ['min.insync.replicas'] })
@@ -122,14 +134,14 @@ async function replicationFactorWarnings(
 export async function previewReassignment(
   client: ClusterClient,
   moves: readonly PartitionAssignment[],
-  metadata: Metadata,
+  assignments: Assignments,
   throttle: number | undefined,
 ) {
-  const planned = toReplicaChanges(moves, metadata)
-  const inProgress = await listReassignments(client, null)
+  const { metadata, inProgress, targets } = assignments
+  const planned = toReplicaChanges(moves, assignments)
+  const names = new Set(moves.map(toPartitionName))
   const replaced = moves.map(toPartitionName).filter(name => inProgress.has(name))
-  if (planned.length === 0 && replaced.length === 0)
-    throw new HttpError(409, 'All partitions already have this assignment.')
+  if (planned.length === 0) throw new HttpError(409, 'All partitions already have this assignment.')
   const sizes = await fetchReplicaSizes(new RequestRound(client), nodeIdsOf(metadata), planned)
   const changes = planned.map(each => ({
     ...each,
@@ -168,6 +180,10 @@ export async function previewReassignment(
         ? []
         : ['The throttle remains after the reassignment until you remove it.']),
     ],
+    basis: {
+      subject: 'The assignment',
+      state: { moves, before: targets.filter(each => names.has(toPartitionName(each))) },
+    },
     changes: changes.slice(0, rowsMax),
     changeCount: changes.length,
     bytes,

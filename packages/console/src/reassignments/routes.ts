@@ -1,14 +1,13 @@
 /** The console's routes for partition reassignments, throttles and preferred leader elections. */
 import { requireSuccess } from '@trimaran/admin/client'
-import { electLeaders } from '@trimaran/admin/partitions'
+import { comparePartitions, electLeaders } from '@trimaran/admin/partitions'
 import {
-  currentAssignments,
   planJson,
   proposeAssignments,
   type PartitionAssignment,
 } from '@trimaran/admin/reassign-plan'
-import { cancelReassignments } from '@trimaran/admin/reassignment-control'
-import { listReassignments } from '@trimaran/admin/reassignments'
+import { applyCancellations, planCancellations } from '@trimaran/admin/reassignment-control'
+import { listReassignments, targetReplicas } from '@trimaran/admin/reassignments'
 import {
   releaseThrottle,
   removeThrottle,
@@ -42,7 +41,7 @@ import { HttpError } from '../http-error.ts'
 import type { Permission } from '../permissions.ts'
 import { action, get, type RequestContext } from '../route.ts'
 import { lastElection } from './last-election.ts'
-import { requireTopics, previewReassignment, startReassignment } from './plan.ts'
+import { readAssignments, requireTopics, previewReassignment, startReassignment } from './plan.ts'
 import {
   reassignmentStatus,
   nodeIdsOf,
@@ -83,9 +82,9 @@ const generatedPlanFields = {
 
 async function generatePlan(client: ClusterClient, input: Input<typeof generatedPlanFields>) {
   const topics = [...new Set(input.topics)]
-  const metadata = await requireTopics(client, topics)
+  const assignments = await readAssignments(client, topics)
+  const { metadata, targets: current } = assignments
   const nodes = [...new Set(input.nodes ?? nodeIdsOf(metadata))]
-  const current = currentAssignments(metadata.topics)
   const factor =
     input.replicationFactor ??
     current.reduce((most, each) => Math.max(most, each.replicas.length), 0)
@@ -96,7 +95,7 @@ async function generatePlan(client: ClusterClient, input: Input<typeof generated
   return {
     topics,
     nodes,
-    metadata,
+    assignments,
     moves: proposeAssignments(current, nodes, metadata, input.replicationFactor),
   }
 }
@@ -105,19 +104,19 @@ const reassignTopics = action({
   input: generatedPlanFields,
   permissions: reassignmentPermissions,
   async preview(context, input) {
-    const { topics, nodes, metadata, moves } = await generatePlan(context.client, input)
+    const { topics, nodes, assignments, moves } = await generatePlan(context.client, input)
     const generate = equivalentCommand(context, 'reassign', topics, {
       generate: true,
       brokers: nodes.join(),
       'replication-factor': input.replicationFactor,
     })
     return {
-      ...(await previewReassignment(context.client, moves, metadata, input.throttle)),
+      ...(await previewReassignment(context.client, moves, assignments, input.throttle)),
       command: `${generate} | ${reassignFromStdinCommand(context, input.throttle)}`,
     }
   },
-  async run({ client }, input, { changeCount }) {
-    await startReassignment(client, (await generatePlan(client, input)).moves, input.throttle)
+  async run({ client }, input, { basis, changeCount }) {
+    await startReassignment(client, basis.state.moves, input.throttle)
     return startedResult(changeCount)
   },
 })
@@ -142,9 +141,9 @@ const reassignPartitions = action({
   },
   permissions: reassignmentPermissions,
   async preview(context, { moves, throttle }) {
-    const metadata = await requireTopics(context.client, distinctTopics(moves))
+    const assignments = await readAssignments(context.client, distinctTopics(moves))
     return {
-      ...(await previewReassignment(context.client, moves, metadata, throttle)),
+      ...(await previewReassignment(context.client, moves, assignments, throttle)),
       command: reassignCommand(context, moves, throttle),
     }
   },
@@ -166,30 +165,45 @@ function filterByScope<P extends { readonly topic: string; readonly partition: n
   )
 }
 
-const reassignmentsInScope = async (client: ClusterClient, scope: Input<typeof scopeFields>) =>
-  filterByScope(scope, (await listReassignments(client, null)).values())
-
 const cancelAction = action({
   input: scopeFields,
   permissions: () => [altersCluster],
-  async preview(context, { topic, partition }) {
-    const reassignments = await reassignmentsInScope(context.client, { topic, partition })
+  async preview(context, scope) {
+    const { topic, partition } = scope
+    const { inProgress, metadata, targets } = await readAssignments(context.client, null)
+    const reassignments = filterByScope(scope, inProgress.values()).toSorted(comparePartitions)
     if (reassignments.length === 0)
       throw new HttpError(409, 'No matching reassignment is in progress.')
+    const cancellations = planCancellations(reassignments, metadata.topics)
+    const restored = cancellations.map(
+      each => `${each.restored.join()} for ${toPartitionName(each)}`,
+    )
+    // The metadata omits topics that the user may not describe, but their reassignments are listed.
+    const replicasByName = new Map([
+      ...filterByScope(scope, targets).map(each => [toPartitionName(each), each.replicas] as const),
+      ...reassignments.map(each => [toPartitionName(each), targetReplicas(each)] as const),
+    ])
     const operands = topic === undefined ? [] : [topic]
     return {
       sentences: [
         `Cancels the reassignment of ${abbreviatedList(reassignments.map(toPartitionName))} and deletes the data copied so far.`,
-        'The original replicas are kept. The throttle is removed once no reassignment is in progress.',
+        `The original replicas are kept, with the preferred leader first: ${abbreviatedList(restored)}.`,
+        'A reassignment that completes before you confirm is not reverted. The throttle is removed once no reassignment is in progress.',
       ],
       command: equivalentCommand(context, 'reassign', operands, { cancel: true, partition }),
+      // A new reassignment changes a target, whereas a completed one does not. Otherwise a large
+      // plan, whose partitions complete one after another, could never be cancelled.
+      basis: {
+        subject: 'The assignment',
+        state: [...replicasByName].map(each => each.join(' ')).toSorted(),
+      },
+      cancellations,
     }
   },
-  async run({ client }, scope) {
-    const reassignments = await reassignmentsInScope(client, scope)
-    const cancelled = await cancelReassignments(client, reassignments)
+  async run({ client }, _scope, { cancellations }) {
+    const cancelled = await applyCancellations(client, cancellations)
     for (const each of cancelled) requireSuccess(each)
-    await releaseThrottle(client, distinctTopics(reassignments))
+    await releaseThrottle(client, distinctTopics(cancellations))
     return {
       sentence: `Cancelled the reassignment of ${pluralize(cancelled.length, 'partition')}.`,
     }
@@ -202,6 +216,8 @@ const throttleAction = action({
   permissions: () => throttlePermissions,
   async preview(context, { throttle }) {
     const { size } = await listReassignments(context.client, null)
+    // The count falls as reassignments complete, which does not change what the throttle does.
+    const basis = { subject: 'The state of the reassignments', state: size > 0 }
     if (throttle === null) {
       return {
         sentences: [
@@ -210,6 +226,7 @@ const throttleAction = action({
         warnings:
           size === 0 ? [] : [`${pluralize(size, 'reassignment')} will continue unthrottled.`],
         command: equivalentCommand(context, 'reassign', [], { unthrottle: true }),
+        basis,
       }
     }
     if (size === 0)
@@ -220,6 +237,7 @@ const throttleAction = action({
       ],
       warnings: ['A reassignment never completes if producers write faster than the throttle.'],
       command: equivalentCommand(context, 'reassign', [], { throttle }),
+      basis,
     }
   },
   async run({ client }, { throttle }) {
@@ -262,6 +280,12 @@ const electPreferred = action({
           ? []
           : [`The preferred leader of ${abbreviatedList(outOfSync)} is not in sync.`],
       command: equivalentCommand(context, 'elect', [], scope),
+      basis: {
+        subject: 'The list of leaders to elect',
+        state: unpreferred
+          .filter(each => each.isElectable)
+          .map(each => [toPartitionName(each), each.replicas[0]]),
+      },
     }
   },
   async run({ client }, scope) {

@@ -12,6 +12,8 @@ import {
 import { throttleRateKeys } from '@trimaran/admin/replication-throttles'
 import type { Metadata } from '@trimaran/client'
 import { toPartitionName } from '@trimaran/client/partition-name'
+import { loadAuthorizedView } from '../authorized-view.ts'
+import { buildNodeRows, downState } from '../nodes/rows.ts'
 import { paginate, type Input, type paging } from '../input.ts'
 import type { RequestContext } from '../route.ts'
 import { largestReplicaBytes, fetchReplicaSizes, type Sizes } from './sizes.ts'
@@ -99,7 +101,10 @@ export async function reassignmentStatus(context: RequestContext, page: Input<ty
   const { client } = context
   const round = new RequestRound(client)
   const metadata = await round.metadata(null)
-  const live = nodeIdsOf(metadata)
+  // Without a quorum, a dead node is never fenced, and so it remains in the metadata.
+  const view = await loadAuthorizedView(context, [])
+  const live = nodeIdsOf(metadata).filter(id => !view.downNodes.includes(id))
+  const states = new Map(buildNodeRows(view).map(row => [row.nodeId, row.state]))
   const reassignments = [...(await listReassignments(client, null)).values()].toSorted(
     comparePartitions,
   )
@@ -123,7 +128,7 @@ export async function reassignmentStatus(context: RequestContext, page: Input<ty
   )
   const countPartitions = (predicate: (partition: PartitionPlacement) => boolean): number =>
     partitions.reduce((sum, each) => sum + Number(predicate(each)), 0)
-  const ids = [...new Set([...live, ...partitions.flatMap(each => each.replicas)])]
+  const ids = [...new Set([...nodeIdsOf(metadata), ...partitions.flatMap(each => each.replicas)])]
   return {
     ...paginate(rows, page),
     totalBytes: rows.reduce((sum, each) => sum + (each.totalBytes ?? 0), 0),
@@ -133,6 +138,8 @@ export async function reassignmentStatus(context: RequestContext, page: Input<ty
       .map(id => ({
         id,
         isLive: live.includes(id),
+        /** As on the Nodes screen. */
+        state: states.get(id) ?? downState,
         rack: metadata.brokers.find(({ nodeId }) => nodeId === id)?.rack ?? null,
         replicas: countPartitions(each => each.replicas.includes(id)),
         leaders: countPartitions(each => each.leader === id),
@@ -155,7 +162,7 @@ export async function reassignmentStatus(context: RequestContext, page: Input<ty
     /** The reason why the user may not make changes, or null. */
     whyNot: await context.denialReason([['alter', 'cluster']]),
     /** The unresponsive nodes. */
-    silent: round.unresponsive,
+    silent: [...new Set([...round.unresponsive, ...view.downNodes])].toSorted((a, b) => a - b),
     atMs: Date.now(),
   }
 }

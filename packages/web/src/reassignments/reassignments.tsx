@@ -183,11 +183,7 @@ const Nodes = ({ nodes }: Status): VNode => (
         { title: 'Node', cell: row => <a href={href(['nodes', row.id])}>Node {row.id}</a> },
         {
           title: 'State',
-          cell: row => (
-            <StatusLabel tone={row.isLive ? 'good' : 'bad'}>
-              {row.isLive ? 'Up' : 'Down'}
-            </StatusLabel>
-          ),
+          cell: row => <StatusLabel tone={row.state.tone}>{row.state.text}</StatusLabel>,
         },
         nodes.some(row => row.rack !== null) && { title: 'Rack', cell: row => row.rack },
         { title: 'Replicas', isNumber: true, cell: row => formatNumber(row.replicas) },
