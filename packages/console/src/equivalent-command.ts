@@ -9,6 +9,16 @@ export type CommandOptions = Readonly<
   Record<string, string | number | boolean | undefined | readonly string[]>
 >
 
+/** Returns the options with which a command connects. Kafka's scripts lack the short flag. */
+export const connectionArgs = (
+  { bootstrapServers, commandConfig }: Scope['settings'],
+  addressFlag: '-b' | '--bootstrap-server' = '-b',
+): string[] => [
+  addressFlag,
+  bootstrapServers,
+  ...(commandConfig === null ? [] : ['--command-config', commandConfig]),
+]
+
 /**
  * Builds the CLI command equivalent to an action: `trimaran COMMAND OPERANDS… OPTIONS… -b ADDRESS`.
  * Names are untrusted: they may start with a dash, or contain control characters that a terminal
@@ -28,7 +38,7 @@ export function equivalentCommand(
       .map(String)
       .flatMap(each => (each.startsWith('-') ? `--${name}=${each}` : [`--${name}`, each]))
   })
-  flags.push('-b', settings.bootstrapServers)
+  flags.push(...connectionArgs(settings))
   const looksLikeOption = operands.some(each => each.startsWith('-'))
   const words = looksLikeOption ? [...flags, '--', ...operands] : [...operands, ...flags]
   return ['trimaran', command, ...words.map(printableShellQuote)].join(' ')

@@ -23,6 +23,8 @@ export interface ConsoleSettings {
   readonly nodeId: number | null
   /** The bootstrap address used in the commands shown to the user. */
   readonly bootstrapServers: string
+  /** The client properties file for those commands; null if they need neither TLS nor SASL. */
+  readonly commandConfig: string | null
   /** How the nodes were started, so that suggested fixes use the right command. */
   readonly startedBy: 'cluster up' | 'container' | 'unknown'
   readonly isReadOnly: boolean
@@ -134,6 +136,17 @@ export interface Preview {
    * without it.
    */
   readonly confirm?: string
+  /**
+   * The state that must not change between the preview and the action. The default is the text of
+   * `sentences` and `warnings`. Declare it if that text omits relevant state, or has figures that
+   * change by themselves, such as a record count.
+   */
+  readonly basis?: {
+    /** The subject of the rejection message, such as `The assignment`. */
+    readonly subject: string
+    /** Any JSON value. Only its digest is sent. */
+    readonly state: unknown
+  }
 }
 
 export interface ActionResult {
@@ -143,8 +156,9 @@ export interface ActionResult {
 
 /**
  * `POST actions/NAME` accepts `{input, preview: true}` and responds with a `PreviewResponse`, or
- * accepts `{input, confirm}` and responds with the result. The router runs `preview` before every
- * `run`, so input that `preview` rejects is never run.
+ * accepts `{input, confirm, basis}` and responds with the result. The router runs `preview` before
+ * every `run`, so input that `preview` rejects is never run, and neither is an action whose basis
+ * has changed. `run` must apply what that preview computed, instead of reading the state again.
  */
 export interface Action<F extends Fields, P extends Preview, O extends ActionResult> {
   readonly kind: 'action'
@@ -155,8 +169,12 @@ export interface Action<F extends Fields, P extends Preview, O extends ActionRes
   run(context: RequestContext, input: Input<F>, preview: P): Promise<O>
 }
 
-/** `refusal` is the reason, if any, why this user cannot run the action. */
-export type PreviewResponse<P extends Preview = Preview> = P & { readonly refusal: string | null }
+export type PreviewResponse<P extends Preview = Preview> = Omit<P, 'basis'> & {
+  /** The digest of the preview's basis, which the request to run the action repeats. */
+  readonly basis: string
+  /** The reason, if any, why this user cannot run the action. */
+  readonly refusal: string | null
+}
 
 export type Route =
   | Get<Fields, unknown>

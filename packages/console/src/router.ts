@@ -29,6 +29,7 @@ import {
   type Permission,
   permissionText,
 } from './permissions.ts'
+import { basisDigest, requireSameBasis } from './preview-basis.ts'
 import type { ConcurrencyLimit, Route, RouteTable, RequestContext } from './route.ts'
 import { backgroundSamplers, routes } from './routes.ts'
 import { createClient, Scopes } from './scopes.ts'
@@ -40,6 +41,8 @@ const actionBody = shape({
   input: optional(anything, {}),
   preview: flag(),
   confirm: optional(text({ mayBeEmpty: true })),
+  /** A script that has not requested a preview omits it. */
+  basis: optional(text()),
 })
 const credential = optional(text({ bytesMax: 4096, mayBeEmpty: true }))
 const loginBody = shape({ code: credential, user: credential, password: credential })
@@ -296,8 +299,10 @@ export class Router {
       if (body.preview)
         return {
           ...preview,
+          basis: basisDigest(preview),
           refusal: limitError?.message ?? (await context.denialReason(call.permissions)),
         }
+      if (body.basis !== undefined) requireSameBasis(preview, body.basis)
       if (preview.confirm !== undefined && preview.confirm !== body.confirm)
         throw new HttpError(
           409,

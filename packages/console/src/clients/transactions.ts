@@ -12,7 +12,7 @@ import {
 import { fenceProducer } from '@trimaran/admin/transactions'
 import { toPartitionName, partitionName } from '@trimaran/client/partition-name'
 import { printable } from '@trimaran/common/printable'
-import { pluralize, abbreviatedList } from '@trimaran/diagnostics/format'
+import { formatDuration, pluralize, abbreviatedList } from '@trimaran/diagnostics/format'
 import { equivalentCommand } from '../equivalent-command.ts'
 import { integer, long, optional, paginate, paging, rowsMax, text } from '../input.ts'
 import { permissionDenied, HttpError } from '../http-error.ts'
@@ -57,6 +57,11 @@ const transactions = get({
       /** The open transactions that block the last stable offset of a partition. */
       holds: holds.slice(0, rowsMax),
       holdCount: holds.length,
+      /** A transaction can block several partitions. Null if some producers are not visible. */
+      blockingCount: holds.some(each => each.producerId === null)
+        ? null
+        : new Set(holds.map(each => `${each.producerId} ${each.hangs}`)).size,
+      blockedPartitionCount: new Set(holds.map(toPartitionName)).size,
       isComplete: blocking.isComplete,
       /** The unresponsive nodes. */
       silent: round.unresponsive,
@@ -119,12 +124,20 @@ const abortTransaction = action({
     return {
       sentences: [
         `Aborts the open transaction of ${id}${partitionsText && ` in ${partitionsText}`}.`,
+        ...(found.startedMs === null
+          ? []
+          : [`It has been open for ${formatDuration(Math.max(0, Date.now() - found.startedMs))}.`]),
       ],
       warnings: [
         'Consumers with read_committed will never receive its records. Its producer will be fenced and must restart.',
       ],
       command: equivalentCommand(context, 'transactions abort', [id]),
       ...(printable(id) === id && { confirm: id }),
+      basis: {
+        subject: `The open transaction of ${id}`,
+        // Only transaction version 2 gives each transaction its own epoch.
+        state: [found.producerId, found.producerEpoch, found.startedMs],
+      },
       timeoutMs: found.timeoutMs,
     }
   },
@@ -182,6 +195,10 @@ const abortHanging = action({
         'start-offset': startOffset,
       }),
       confirm: topic,
+      basis: {
+        subject: 'The hanging transaction',
+        state: [found.producerId, found.producerEpoch],
+      },
       transaction: found,
     }
   },

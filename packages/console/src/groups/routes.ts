@@ -7,8 +7,10 @@ import {
   planReset,
   parseResetTarget,
   type NewOffset,
+  type ResetTarget,
 } from '@trimaran/admin/offset-reset'
 import { partitionsOfTopics } from '@trimaran/admin/partitions'
+import { latest } from '@trimaran/client'
 import { toPartitionName } from '@trimaran/client/partition-name'
 import { printable } from '@trimaran/common/printable'
 import { pluralize, abbreviatedList } from '@trimaran/diagnostics/format'
@@ -72,7 +74,18 @@ async function planOffsets(context: RequestContext, input: Input<typeof resetFie
   const outOfRange = offsets.filter(
     each => target.kind === 'offset' && each.offset !== target.offset,
   )
-  return { group, offsets, outside: outOfRange }
+  const endBound = new Set(offsets.filter(each => followsLogEnd(target, each)))
+  return { group, offsets, outside: outOfRange, endBound }
+}
+
+/** True if the new offset is the log end, wherever that is when the reset is applied. */
+function followsLogEnd(
+  target: ResetTarget,
+  { current, offset, isAfterLastRecord }: NewOffset,
+): boolean {
+  if (target.kind === 'time') return target.timestampMs === latest || isAfterLastRecord
+  if (target.kind === 'shift') return offset < (current ?? 0) + target.by
+  return target.kind === 'offset' && offset < target.offset
 }
 
 /** Sums how far the offsets move forward (`sign` 1) or backward (`sign` −1). */
@@ -88,7 +101,7 @@ const resetGroup = action({
     topic === undefined ? ['read', 'topic'] : ['read', 'topic', topic],
   ],
   async preview(context, input) {
-    const { group, offsets, outside } = await planOffsets(context, input)
+    const { group, offsets, outside, endBound } = await planOffsets(context, input)
     const [reprocessed, skipped] = [totalShift(offsets, -1), totalShift(offsets, 1)]
     const blocked = activeMembersError(group)
     const { topic, partition, to, by } = input
@@ -98,6 +111,11 @@ const resetGroup = action({
         `Resets the offsets of ${input.group} in ${pluralize(offsets.length, 'partition')} of ${topics}.`,
         ...(reprocessed > 0
           ? [`The group will reprocess ${pluralize(reprocessed, 'record')}.`]
+          : []),
+        ...(endBound.size > 0
+          ? [
+              `Records that arrive in ${abbreviatedList([...endBound].map(toPartitionName))} before you confirm are skipped too.`,
+            ]
           : []),
       ],
       warnings: [
@@ -117,6 +135,14 @@ const resetGroup = action({
         by,
         execute: true,
       }),
+      basis: {
+        subject: `An offset of ${input.group} or of its partitions`,
+        state: offsets.map(each => [
+          toPartitionName(each),
+          each.current,
+          endBound.has(each) ? 'end' : each.offset,
+        ]),
+      },
       offsets,
       blocked,
       isShare: group.type === 'share',

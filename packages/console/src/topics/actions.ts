@@ -135,6 +135,10 @@ export const addPartitions = action({
           equivalentCommand(context, 'topics alter', [name], { partitions: input.partitions }),
         )
         .join(' && '),
+      basis: {
+        subject: names.length === 1 ? `The topic ${names[0]}` : 'One of the topics',
+        state: counts.map(([name, count]) => [view.topic(name).topicId, count]),
+      },
     }
   },
   async run(context, input) {
@@ -187,6 +191,11 @@ export const deleteTopic = action({
       ],
       command: equivalentCommand(context, 'topics delete', [name]),
       confirm: name,
+      // The ID differs if the topic was deleted and created again.
+      basis: {
+        subject: `The topic ${name}`,
+        state: [view.topic(name).topicId, row.partitionCount],
+      },
     }
   },
   async run(context, { topic }) {

@@ -93,15 +93,17 @@ function openText({ producerId, transactionalId }: TransactionsResponse['holds']
   return transactionalId === null ? 'Open; no matching transactional ID is visible to you' : 'Open'
 }
 
-const BlockingTransactions = ({ holds, holdCount }: TransactionsResponse): VNode => (
-  <Card
-    title="Open transactions"
-    note={`${pluralize(holdCount, 'transaction')} blocking read_committed consumers`}
-  >
+function blockingText({ blockingCount, blockedPartitionCount }: TransactionsResponse): string {
+  const subject = blockingCount === null ? 'Transactions' : pluralize(blockingCount, 'transaction')
+  return `${subject} blocking read_committed consumers in ${pluralize(blockedPartitionCount, 'partition')}`
+}
+
+const BlockingTransactions = (response: TransactionsResponse): VNode => (
+  <Card title="Open transactions" note={blockingText(response)}>
     <div class="excerpt">
       <Table
         label="Open transactions by partition"
-        rows={holds}
+        rows={response.holds}
         rowKey={row => `${row.topic}-${row.partition} ${row.startOffset}`}
         columns={[
           {

@@ -60,6 +60,8 @@ const debounceMs = 200
 interface PreviewState<P extends ActionPath> {
   /** Identifies the input that this preview belongs to. */
   readonly key?: string
+  /** The number of reloads before it was requested. */
+  readonly reloadCount?: number
   readonly result?: PreviewOf<P>
   readonly error?: string
 }
@@ -67,24 +69,27 @@ interface PreviewState<P extends ActionPath> {
 function usePreview<P extends ActionPath>(action: P, input: InputOf<P> | null) {
   const key = JSON.stringify([action, input])
   const [previewState, setPreviewState] = useState<PreviewState<P>>({})
+  const [reloadCount, setReloadCount] = useState(0)
   useEffect(() => {
     if (input === null) return undefined
     const abort = new AbortController()
     const requestPreview = (): void =>
       void preview(action, input, abort.signal).then(
-        result => abort.signal.aborted || setPreviewState({ key, result }),
+        result => abort.signal.aborted || setPreviewState({ key, reloadCount, result }),
         (error: unknown) =>
-          abort.signal.aborted || setPreviewState({ key, error: asApiError(error).message }),
+          abort.signal.aborted ||
+          setPreviewState({ key, reloadCount, error: asApiError(error).message }),
       )
     const timer = setTimeout(requestPreview, previewState.key === undefined ? 0 : debounceMs)
     return () => {
       clearTimeout(timer)
       abort.abort()
     }
-  }, [key])
+  }, [key, reloadCount])
   return {
     ...(input === null ? ({} as PreviewState<P>) : previewState),
-    isCurrent: previewState.key === key,
+    isCurrent: previewState.key === key && previewState.reloadCount === reloadCount,
+    reload: () => setReloadCount(count => count + 1),
   }
 }
 
@@ -127,37 +132,54 @@ interface ActionDialogProps<P extends ActionPath> {
   readonly children?: ComponentChildren
 }
 
-/**
- * The dialog for every action that changes the cluster. Submit is enabled only while the preview
- * matches the current input.
- */
-export function ActionDialog<P extends ActionPath>(props: ActionDialogProps<P>): VNode {
-  const { action, input, onClose } = props
+/** Holds the preview, and runs the action only as the user has seen and confirmed it. */
+function useAction<P extends ActionPath>(props: ActionDialogProps<P>) {
+  const { action, input } = props
   const previewState = usePreview(action, input)
   const result: PreviewResponse | undefined = previewState.result
   const [typed, setTyped] = useState('')
   const [isRunning, setRunning] = useState(false)
   const [failure, setFailure] = useState<{ key: string | undefined; sentence: string }>()
-  const name = result?.confirm
+  const isOpen = useRef(true)
+  useLayoutEffect(() => () => void (isOpen.current = false), [])
   const canSubmit =
-    previewState.isCurrent && result?.refusal === null && (name ?? typed) === typed && !isRunning
+    previewState.isCurrent &&
+    result?.refusal === null &&
+    (result.confirm ?? typed) === typed &&
+    !isRunning
   const submit = async (): Promise<void> => {
     if (!canSubmit || input === null) return
     setRunning(true)
     try {
-      const outcome = await runAction(action, input, name)
+      const outcome = await runAction(action, input, result)
       toast((outcome as { readonly sentence: string }).sentence)
       props.onDone?.(outcome)
-      onClose()
+      if (isOpen.current) props.onClose()
     } catch (thrown) {
       const { message, status } = asApiError(thrown)
-      const unknownOutcomeText = status === 0 ? ' The change may have been applied.' : ''
-      setFailure({ key: previewState.key, sentence: message + unknownOutcomeText })
+      const sentence = status === 0 ? `${message} The change may have been applied.` : message
+      if (!isOpen.current) return toast(`"${props.title}" failed. ${sentence}`, 'bad')
+      setFailure({ key: previewState.key, sentence })
       setRunning(false)
+      // The failure may mean that the state has changed, and a new preview needs new consent.
+      setTyped('')
+      previewState.reload()
     }
   }
-  const error =
-    previewState.error ?? (failure?.key === previewState.key ? failure?.sentence : undefined)
+  const failureText = failure?.key === previewState.key ? failure?.sentence : undefined
+  return { previewState, result, typed, setTyped, isRunning, canSubmit, submit, failureText }
+}
+
+/**
+ * The dialog for every action that changes the cluster. Submit is enabled only while the preview
+ * matches the current input.
+ */
+export function ActionDialog<P extends ActionPath>(props: ActionDialogProps<P>): VNode {
+  const { onClose } = props
+  const { previewState, result, typed, setTyped, isRunning, canSubmit, submit, failureText } =
+    useAction(props)
+  const name = result?.confirm
+  const errors = [...new Set([failureText ?? [], previewState.error ?? []].flat())]
   return (
     <Dialog title={props.title} class={classes(props.isLarge && 'large')} onClose={onClose}>
       <form
@@ -176,13 +198,27 @@ export function ActionDialog<P extends ActionPath>(props: ActionDialogProps<P>):
           {name !== undefined && result?.refusal === null && (
             <Confirmation name={name} typed={typed} onType={setTyped} />
           )}
-          {error !== undefined && <Notice tone="bad">{error}</Notice>}
+          {errors.map(error => (
+            <Notice tone="bad">{error}</Notice>
+          ))}
         </div>
         <div class="foot row">
+          {previewState.error !== undefined && (
+            <button type="button" onClick={previewState.reload}>
+              Retry preview
+            </button>
+          )}
           <button type="button" onClick={onClose}>
-            Cancel
+            {isRunning ? 'Close' : 'Cancel'}
           </button>
-          <button class={classes('main', name !== undefined && 'bad')} disabled={!canSubmit}>
+          <button
+            class={classes('main', name !== undefined && 'bad')}
+            disabled={!canSubmit}
+            // The second half of a double click must not accept the preview that follows a failure.
+            onClick={event =>
+              event.detail > 1 && failureText !== undefined && event.preventDefault()
+            }
+          >
             {isRunning ? 'Working…' : props.submitLabel}
           </button>
         </div>
