@@ -548,6 +548,9 @@ importers:
       '@trimaran/common':
         specifier: workspace:*
         version: link:../common
+      '@trimaran/config':
+        specifier: workspace:*
+        version: link:../config
       '@trimaran/diagnostics':
         specifier: workspace:*
         version: link:../diagnostics

@@ -56,6 +56,7 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'admin',
     'client',
     'common',
+    'config',
     'diagnostics',
     'journal',
     'protocol',

@@ -113,6 +113,10 @@ function createConsoleEnvironment(options: ConsoleOptions): ConsoleEnvironment {
     settings: {
       nodeId: null,
       bootstrapServers,
+      commandConfig:
+        policy.hasSasl || options.security?.tls || options.security?.sasl
+          ? 'client.properties'
+          : null,
       startedBy: 'unknown',
       isReadOnly: false,
       isAlwaysOn: false,

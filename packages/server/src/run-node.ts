@@ -82,6 +82,8 @@ export interface RunNodeOptions {
   readonly localTokenFile?: string
   /** What started this node, so that the console suggests the right commands. */
   readonly startedBy?: ConsoleNode['startedBy']
+  /** The client properties file with which the console's suggested commands connect. */
+  readonly commandConfig?: string | undefined
   readonly onStarted?: (node: StartedNode) => void
   /** Called every few seconds while a slow startup or shutdown makes progress. */
   readonly onProgress?: ProgressListener
@@ -289,7 +291,7 @@ function dieOnUnhandledErrors(
 
 interface OpenOptions extends Pick<
   RunNodeOptions,
-  'onHttp' | 'localTokenFile' | 'onStarted' | 'startedBy' | 'isClusterStopping'
+  'onHttp' | 'localTokenFile' | 'onStarted' | 'startedBy' | 'commandConfig' | 'isClusterStopping'
 > {
   readonly die: (error: unknown) => never
   readonly fatalErrors: FatalErrorRecorder
@@ -338,7 +340,7 @@ async function open(
     host = await openHost(hostContext, internalErrors, options)
     if (http !== null) host.warningSources.add(http)
     // Write the console key before the node serves, because `cluster up` reads it at that point.
-    const openConsole = await prepareConsole(config, logEvent, options.startedBy)
+    const openConsole = await prepareConsole(config, logEvent, options)
     const started = reportBlockedRecovery(config, host.start.bind(host, config.voters))
     lazyConsole = openConsole(host, http?.port ?? null)
     await host.listener.openDeferredPorts()
@@ -463,7 +465,7 @@ async function initializeIdentity(
 async function prepareConsole(
   config: ServerConfig,
   logEvent: LogEvent,
-  startedBy: ConsoleNode['startedBy'] = 'unknown',
+  { startedBy = 'unknown', commandConfig }: OpenOptions,
 ): Promise<(host: NodeHost, port: number | null) => LazyConsole | null> {
   const consoleConfig = parseConsoleConfig(config)
   if (consoleConfig === null) return () => null
@@ -476,7 +478,7 @@ async function prepareConsole(
     : null
   return (host, port) => {
     host.consolePort = port
-    return new LazyConsole({ config, consoleConfig, host, key, startedBy, logEvent })
+    return new LazyConsole({ config, consoleConfig, host, key, startedBy, commandConfig, logEvent })
   }
 }
 

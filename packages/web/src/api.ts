@@ -33,10 +33,10 @@ const refresh = (): void => void actionCount.value++
 export async function runAction<P extends ActionPath>(
   path: P,
   input: InputOf<P>,
-  confirm?: string,
+  { confirm, basis }: { readonly confirm?: string; readonly basis?: string } = {},
 ) {
   try {
-    return (await (await sendRequest(path, { input, confirm })).json()) as ResponseOf<P>
+    return (await (await sendRequest(path, { input, confirm, basis })).json()) as ResponseOf<P>
   } finally {
     refresh()
   }

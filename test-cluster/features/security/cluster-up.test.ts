@@ -48,6 +48,18 @@ test('alice writes, bob only reads, and a client without credentials gets nothin
   expect((await outcomeOf(`topics list -b 127.0.0.1:${port}`)).stderr).toContain('TLS')
 })
 
+test("the console's equivalent command runs as it is shown", async () => {
+  const properties = readFileSync(join(directory, 'secrets/alice.properties'), 'utf8')
+  const password = /password="(.+?)"/.exec(properties)[1]
+  const response = await fetch(`http://127.0.0.1:${port + 2000}/api/v1/topics`, {
+    headers: { authorization: `Basic ${btoa(`alice:${password}`)}` },
+  })
+  const { createCommand } = await response.json()
+  expect(createCommand).toContain('--command-config')
+  const line = createCommand.replace('trimaran topics create orders', 'topics list')
+  expect(await trimaran(line)).toContain('orders')
+})
+
 test.skipIf(!hasKcat)('the line for kcat works', async () => {
   expect((await runOk('kcat', printedArguments('kcat'), { cwd })).stdout).toContain('"orders"')
 })

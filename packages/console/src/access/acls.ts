@@ -36,8 +36,8 @@ import {
   resourceTypes,
   hasValidSubnet,
 } from '@trimaran/protocol'
-import { equivalentCommand, type CommandOptions } from '../equivalent-command.ts'
 import { flag, listOf, oneOf, optional, paginate, paging, text, type Input } from '../input.ts'
+import { connectionArgs, equivalentCommand, type CommandOptions } from '../equivalent-command.ts'
 import { HttpError } from '../http-error.ts'
 import type { Permission } from '../permissions.ts'
 import { action, get, type RequestContext } from '../route.ts'
@@ -239,7 +239,7 @@ function deleteCommand(context: RequestContext, input: Input<typeof deleteFields
     user: ['--user-principal', resourceName],
   }
   const args = [
-    ['--bootstrap-server', context.settings.bootstrapServers, '--remove', '--force'],
+    [...connectionArgs(context.settings, '--bootstrap-server'), '--remove', '--force'],
     [`--${permission}-principal`, principal, `--${permission}-host`, host],
     ['--operation', operation.replaceAll('-', ''), '--resource-pattern-type', patternType],
     resources[resourceType] ?? [`--${resourceType}`, resourceName],

@@ -18,7 +18,7 @@ import { buildTimelineLanes } from '@trimaran/diagnostics/timeline'
 import { renderReport } from '@trimaran/diagnostics/report'
 import type { EventHistory } from '@trimaran/diagnostics/event-history'
 import { isInternalTopic } from '@trimaran/diagnostics/format'
-import { equivalentCommand } from '../equivalent-command.ts'
+import { connectionArgs, equivalentCommand } from '../equivalent-command.ts'
 import { seriesStepMs } from '../time-series.ts'
 import { type Input, integer, long, optional, paginate, paging, text } from '../input.ts'
 import { sum } from '../node-sample.ts'
@@ -47,11 +47,11 @@ function diagnoseFor(
   { client, settings, extraEvents }: RequestContext,
   eventsMax?: number,
 ): Promise<Diagnosis> {
-  const { nodeId: via, startedBy, bootstrapServers } = settings
+  const { nodeId: via, startedBy } = settings
   return diagnose(client, {
     via,
     startedBy,
-    connectionArgs: ['-b', bootstrapServers],
+    connectionArgs: connectionArgs(settings),
     eventsMax,
     extraEvents: extraEvents(),
   })

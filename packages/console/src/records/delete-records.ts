@@ -4,7 +4,7 @@ import { ClientError, formatKafkaError } from '@trimaran/client'
 import { shellQuote } from '@trimaran/common'
 import { pluralize, formatNumber, abbreviatedList } from '@trimaran/diagnostics/format'
 import { errorCodes } from '@trimaran/protocol'
-import { equivalentCommand } from '../equivalent-command.ts'
+import { connectionArgs, equivalentCommand } from '../equivalent-command.ts'
 import { integer, listOf, long, optional, text, type Input } from '../input.ts'
 import { HttpError } from '../http-error.ts'
 import { action, type RequestContext } from '../route.ts'
@@ -79,8 +79,10 @@ function commandFor(
     version: 1,
     partitions: ranges.map(({ partition, to }) => ({ topic, partition, offset: to })),
   })
-  const address = shellQuote(context.settings.bootstrapServers)
-  return `echo ${shellQuote(json)} | trimaran script kafka-delete-records.sh --offset-json-file /dev/stdin --bootstrap-server ${address}`
+  const connection = connectionArgs(context.settings, '--bootstrap-server')
+    .map(shellQuote)
+    .join(' ')
+  return `echo ${shellQuote(json)} | trimaran script kafka-delete-records.sh --offset-json-file /dev/stdin ${connection}`
 }
 
 export const deleteRecords = action({
@@ -112,6 +114,14 @@ export const deleteRecords = action({
       ],
       command: commandFor(context, input, ranges),
       confirm: topic,
+      basis: {
+        subject: 'The range of records to delete',
+        // The warning covers records that arrive before all records are deleted.
+        state:
+          (input.beforeOffset ?? input.beforeMs) === undefined
+            ? 'all'
+            : ranges.map(({ partition, to }) => [partition, to]),
+      },
       cuts: ranges,
     }
   },

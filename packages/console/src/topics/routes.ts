@@ -1,7 +1,17 @@
 /** The console's routes for the topic list and the page of one topic. */
 import type { NodeId } from '@trimaran/common'
 import { equivalentCommand } from '../equivalent-command.ts'
-import { flag, integer, oneOf, optional, paginate, paging, text } from '../input.ts'
+import {
+  flag,
+  integer,
+  listOf,
+  rowsMax,
+  oneOf,
+  optional,
+  paginate,
+  paging,
+  text,
+} from '../input.ts'
 import { sum } from '../node-sample.ts'
 import { sumRates } from '../rates.ts'
 import type { Permission } from '../permissions.ts'
@@ -55,6 +65,8 @@ const topics = get({
   input: {
     ...paging,
     filter: optional(text({ mayBeEmpty: true }), ''),
+    /** Lists only the topics with these names. */
+    names: optional(listOf(text(), { max: rowsMax })),
     node: optional(integer()),
     internal: flag(),
     sort: optional(
@@ -66,7 +78,9 @@ const topics = get({
   async handle(context, input) {
     const [userView, all] = await Promise.all([loadAuthorizedView(context), topicRows(context)])
     const searchText = input.filter.trim().toLowerCase()
-    const isWanted = (name: string): boolean => name.toLowerCase().includes(searchText)
+    const names = input.names && new Set(input.names)
+    const isWanted = (name: string): boolean =>
+      name.toLowerCase().includes(searchText) && (names?.has(name) ?? true)
     const matching = all.filter(
       row =>
         (isWanted(row.name) || namesState(searchText, row)) &&

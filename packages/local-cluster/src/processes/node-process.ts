@@ -4,7 +4,7 @@
  */
 import { existsSync, statSync } from 'node:fs'
 import module, { type ResolveFnOutput } from 'node:module'
-import { dirname, join } from 'node:path'
+import { dirname, join, resolve } from 'node:path'
 
 // Bun and Deno each lack one of these functions, so a named import would fail.
 module.enableCompileCache?.()
@@ -33,6 +33,7 @@ const { runNode } = await import('@trimaran/server/run-node')
 const { hungStopTimeoutMs } = await import('@trimaran/common/tool')
 const { openProgressFile } = await import('./progress-file.ts')
 const nodePath = dirname(process.argv[2] ?? '')
+const clientProperties = resolve(nodePath, '..', 'client.properties')
 
 /**
  * `stopCluster` renews this file while it stops the nodes in two groups. An older file remains
@@ -52,6 +53,7 @@ try {
     overrides: JSON.parse(process.argv[3] ?? '{}') as Record<string, string>,
     environment: process.env,
     startedBy: 'cluster up',
+    commandConfig: existsSync(clientProperties) ? clientProperties : undefined,
     localTokenFile: join(nodePath, '.authorization'),
     isClusterStopping,
     onProgress: openProgressFile(nodePath),

@@ -1,7 +1,7 @@
 import type { TopicOrder } from '@trimaran/console/topics/routes'
 import type { Balance, TopicRow } from '@trimaran/console/topics/rows'
 import type { VNode } from 'preact'
-import { useState } from 'preact/hooks'
+import { useEffect, useState } from 'preact/hooks'
 import { useApi, useDebounced, type ResponseOf } from '../api.ts'
 import { formatNodes } from '@trimaran/common/format'
 import {
@@ -235,6 +235,27 @@ function useTopics(node: number | undefined) {
   }
 }
 
+/** The most topics that one request can list. */
+const checkedTopicsMax = 500
+
+/** The selection spans pages and filters, so it needs its own request to notice deleted topics. */
+function useSelection() {
+  const [selected, setSelected] = useState<SelectedTopics>(new Map())
+  const names = [...selected.keys()].slice(0, checkedTopicsMax)
+  const { data } = useApi(
+    'topics',
+    names.length === 0 ? null : { names, internal: true, limit: checkedTopicsMax },
+  )
+  useEffect(() => {
+    if (data === undefined) return
+    const deleted = new Set(names)
+    for (const { name } of data.rows) deleted.delete(name)
+    if (deleted.size > 0)
+      setSelected(last => new Map([...last].filter(([name]) => !deleted.has(name))))
+  }, [data])
+  return [selected, setSelected] as const
+}
+
 interface RowsProps {
   readonly list: List
   readonly sort: Sort
@@ -290,7 +311,7 @@ export function TopicList({
 }): VNode {
   const { response, filter, internal, sort } = useTopics(node)
   const [view, setView] = useQuery<'traffic' | 'balance'>('columns', 'traffic')
-  const [selected, setSelected] = useState<SelectedTopics>(new Map())
+  const [selected, setSelected] = useSelection()
   return (
     <>
       {heading?.(response.data)}

@@ -33,7 +33,7 @@ const budgetOf = ({ memory }: ConsoleNode['config']): number =>
   memory.limitBytes === Infinity ? Infinity : memory.workerBytes.console
 
 function createWorkerData(
-  { config, consoleConfig, host, key, startedBy }: ConsoleNode,
+  { config, consoleConfig, host, key, startedBy, commandConfig = 'client.properties' }: ConsoleNode,
   sessions: SessionStore,
 ): WorkerData {
   const {
@@ -48,10 +48,12 @@ function createWorkerData(
   const endpoint = host.endpoints.find(({ listener }) => listener === consoleConfig.listenerName)
   const [broker] = host.node?.image.brokers.values() ?? []
   const commandLineAddress = endpoint ?? broker?.endpoints[0] ?? { host: 'localhost', port: 9092 }
+  const securityProtocol = (endpoint ?? broker?.endpoints[0])?.securityProtocol ?? 'PLAINTEXT'
   return {
     settings: {
       nodeId: config.nodeId,
       bootstrapServers: formatAddress(commandLineAddress),
+      commandConfig: securityProtocol === 'PLAINTEXT' ? null : commandConfig,
       startedBy,
       isReadOnly,
       isAlwaysOn,
