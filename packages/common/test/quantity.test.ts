@@ -131,3 +131,11 @@ test.each([
 ])('%s=%s is stored as %s', (key, text, expected) => {
   expect(toConfigValue(key, text, problem => new Error(problem))).toBe(expected)
 })
+
+test('config values that Kafka accepts are kept, and a negative amount is rejected', () => {
+  const convert = (key, text) => toConfigValue(key, text, problem => new Error(problem))
+  for (const text of ['1048576.5', '1.7976931348623157e308'])
+    expect(convert('log.cleaner.io.max.bytes.per.second', text)).toBe(text)
+  expect(convert('retention.ms', '+9223372036854775807')).toBe('+9223372036854775807')
+  expect(() => convert('retention.bytes', '-1GB')).toThrow('write -1')
+})

@@ -69,3 +69,8 @@ test('each principal is mapped once, also in quotas and user resources', () => {
   for (const text of ['[]', '{', '{"User:a":"b"}', '{"User:a":"User:*"}', '{"User:*":"User:b"}'])
     expect(() => parsePrincipalMap(text, 'map')).toThrow(/^map /)
 })
+
+test('a quota with an unusual name is applied as it is', () => {
+  const { status, stdout } = run({ quotas: [quota('a,b')] })
+  expect([status, stdout]).toEqual([0, expect.stringMatching(/--user=a,b\n.*--exact\n/s)])
+})

@@ -21,7 +21,7 @@ type Rule = Pick<Acl, 'principal' | 'host' | 'resourceType' | 'resourceName' | '
 const unexpandedVariable = 'the name contains an unexpanded variable'
 
 /** Characters that text copied from a web page or a document often contains. */
-const invisible = /[\u00ad\u200b\u200e\u200f\u2060\ufeff]/g
+const invisible = /[\u00ad\u200b\u200e\u200f\u202a\u202c\u2060\ufeff]/g
 
 /** Returns the difference between a name and how it looks, with the intended name. */
 function hiddenCharacters(name: string): string | null {

@@ -57,13 +57,13 @@ export function checkNewAcl(acl: Acl, wording: AclWording): void {
     throw new UsageError(`The ACL "${aclText(acl)}" cannot match as intended: ${mistake}.`)
 }
 
-const exactEntityAdvice = 'If this is the exact name, use kafka-configs.'
-
 /** Call this only for a new user, so that the password of a stored one can still be changed. */
 export function checkNewUserName(name: string): void {
   const mistake = findEntityNameMistake(name)
   if (mistake !== null)
-    throw new UsageError(`Cannot add the user "${name}": ${mistake}. ${exactEntityAdvice}`)
+    throw new UsageError(
+      `Cannot add the user "${name}": ${mistake}. If this is the exact name, use kafka-configs.`,
+    )
 }
 
 /** Returns why the quota cannot match the clients that it appears to name, or null. */
@@ -76,5 +76,7 @@ export const describeQuotaMistake = (entity: QuotaEntity): string | null =>
 export function checkNewQuotaEntity(entity: QuotaEntity): void {
   const mistake = describeQuotaMistake(entity)
   if (mistake !== null)
-    throw new UsageError(`The quota cannot match as intended: ${mistake}. ${exactEntityAdvice}`)
+    throw new UsageError(
+      `The quota cannot match as intended: ${mistake}. If this is the exact name, use trimaran quotas set --exact.`,
+    )
 }

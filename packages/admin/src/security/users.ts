@@ -1,7 +1,7 @@
 /** Manages users' SCRAM credentials. */
 import { pbkdf2, randomBytes } from 'node:crypto'
 import { promisify } from 'node:util'
-import type { ClusterClient } from '@trimaran/client'
+import { type ClusterClient, ConnectionError } from '@trimaran/client'
 import { UsageError } from '@trimaran/common/tool'
 import {
   apis,
@@ -73,7 +73,7 @@ export async function setCredential(
 
 /**
  * Returns those of the mechanisms that no listener of one broker enables, with a warning. Returns
- * null if all are enabled, or if the caller may not read that broker's configs.
+ * null if all are enabled, or if that broker's configs cannot be read.
  */
 export async function findDisabledMechanisms(
   client: ClusterClient,
@@ -86,7 +86,12 @@ export async function findDisabledMechanisms(
     ?.nodeId
   if (nodeId === undefined) return null
   const resources = [brokerResource(String(nodeId))]
-  const [result] = await describeConfigs(await client.broker(nodeId), resources)
+  const describe = async () => describeConfigs(await client.broker(nodeId), resources)
+  // A broker that fails now must not prevent the change, for which this is only advice.
+  const [result] = await describe().catch((error: unknown) => {
+    if (error instanceof ConnectionError) return []
+    throw error
+  })
   if (result?.errorCode !== errorCodes.NONE) return null
   const lists = result.configs.filter(({ name }) => name.endsWith('sasl.enabled.mechanisms'))
   if (lists.length === 0 || lists.some(({ isSensitive }) => isSensitive)) return null

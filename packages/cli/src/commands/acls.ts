@@ -3,21 +3,15 @@ import {
   createEnforcedAcls,
   deleteAcls,
   describeAcls,
-  describeAuthorizer,
   findInactiveSubnets,
 } from '@trimaran/admin/acls'
 import { checkNewAcl, cliAclWording, describeStoredAclMistake } from '@trimaran/admin/name-checks'
 import type { ClusterClient } from '@trimaran/client'
+import { describeOpenResources } from '@trimaran/admin/open-resources'
 import { printable } from '@trimaran/common/printable'
 import { CliError, formatCount, UsageError } from '@trimaran/common/tool'
 import { canMatchHost } from '@trimaran/metadata'
-import {
-  type Acl,
-  aclPermissions,
-  Authorizer,
-  patternTypes,
-  resourceTypes,
-} from '@trimaran/protocol'
+import { type Acl, aclPermissions, patternTypes, resourceTypes } from '@trimaran/protocol'
 import { requireConfirmation } from '@trimaran/terminal/confirm'
 import { printJson, printLine, printNotice, printWarning, table } from '@trimaran/terminal/output'
 import { withClient } from '@trimaran/terminal/with-client'
@@ -186,17 +180,8 @@ async function warnAboutOpenResources(
   client: ClusterClient,
   deleted: readonly Acl[],
 ): Promise<void> {
-  const settings = await describeAuthorizer(client)
-  if (!settings.allowsIfNoAclFound) return
-  const toAclKey = (acl: Acl): string => JSON.stringify(aclJson(acl))
-  const keys = new Set(deleted.map(toAclKey))
-  const remaining = (await describeAcls(client, [{}])).filter(acl => !keys.has(toAclKey(acl)))
-  const authorizer = new Authorizer(remaining, { ...settings, superUsers: new Set() })
-  const open = deleted.filter(acl => authorizer.decide(acl).rule === 'noAclFound')
-  for (const name of new Set(open.map(acl => printable(resourceText(acl)))))
-    printWarning(
-      `With no ACLs left, all users can access ${name} (allow.everyone.if.no.acl.found).`,
-    )
+  for (const each of await describeOpenResources(client, await describeAcls(client), deleted))
+    printWarning(each)
 }
 
 export async function remove(options: RemoveOptions, command: RunningCommand): Promise<void> {

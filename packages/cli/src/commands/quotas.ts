@@ -64,13 +64,17 @@ export async function list(options: EntityOptions): Promise<void> {
   print(await withClient(options, client => describeQuotas(client, filter, false)), options)
 }
 
-export async function set(settings: readonly string[], options: EntityOptions): Promise<void> {
+export async function set(
+  settings: readonly string[],
+  options: EntityOptions & { readonly exact?: boolean },
+): Promise<void> {
   const entity = requireQuotaEntity(options)
   const changes = settings
     .map(text => parseSetting('A quota', text))
     .map(([key, text]) => [key, requireQuantity(text, quotaQuantity(key))] as const)
   await withClient(options, async client => {
-    if ((await fetchQuotas(client, entity)).length === 0) checkNewQuotaEntity(entity)
+    if (!options.exact && (await fetchQuotas(client, entity)).length === 0)
+      checkNewQuotaEntity(entity)
     await alterQuotas(client, entity, changes)
     print(await fetchQuotas(client, entity), options)
   })

@@ -177,7 +177,7 @@ export const quotas = commandGroup('quotas|quota', 'manage client quotas', [
         'producer_byte_rate, consumer_byte_rate, request_percentage, controller_mutation_rate; with --ip, connection_creation_rate',
       ],
     ],
-    options: entityOptions,
+    options: { '--exact': ruleOptions['--exact'], ...entityOptions },
     examples: [
       'trimaran quotas set --user shop producer_byte_rate=10MiB',
       "trimaran quotas set --ip '*' connection_creation_rate=50",

@@ -12,7 +12,9 @@ const configUnits: readonly (readonly [RegExp, Unit])[] = [
 ]
 
 /** A long or a double as Java prints it, which may exceed the precision of a JavaScript number. */
-const javaNumber = /^-?(?:\d+|\d\.\d+E\d{3})$/
+const javaNumber = /^[+-]?(?:\d+|\d\.\d+E\d{3})$/i
+/** The only key with a unit whose type is a double. */
+const fractionalKey = 'log.cleaner.io.max.bytes.per.second'
 
 /**
  * Converts a value such as `2d` to the number that brokers accept for the key. Text that does not
@@ -26,8 +28,13 @@ export function toConfigValue(
   const unit = configUnits.find(([suffix]) => suffix.test(key))?.[1]
   if (unit === undefined || !/^\s*[+-]?\.?\d/.test(text) || javaNumber.test(text.trim()))
     return text
-  const { value, problem } = parseQuantity(text, { label: key, unit })
+  const { value, problem } = parseQuantity(text, {
+    label: key,
+    unit,
+    allowsFraction: key === fractionalKey,
+  })
   if (problem !== undefined) throw toError(problem)
+  if (value < 0) throw toError(`${key} cannot be a negative amount. For no limit, write -1.`)
   return String(value)
 }
 

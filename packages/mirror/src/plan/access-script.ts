@@ -83,12 +83,13 @@ function aclCommand(entry: Acl): string[] | null {
 
 function quotaCommand({ entity, values }: Quotas): string[] | null {
   const names = Object.entries(entity)
-  // The command rejects such a name, or reads it differently, as it does `*` and `User:alice`.
-  if (describeQuotaMistake(entity) !== null) return null
+  // The command reads `*` as the default entity, and removes `User:` from a name.
+  if (names.some(([, name]) => name === '*') || entity.user?.startsWith(userPrefix)) return null
   // A vendor's entity type or key must not become another option of the command.
   if (names.some(([type]) => !quotaEntityTypes.some(each => each === type))) return null
   if (Object.keys(values).some(key => key.startsWith('-'))) return null
   const settings = Object.entries(values).map(each => each.join('='))
+  if (describeQuotaMistake(entity) !== null) settings.push('--exact')
   return ['quotas', 'set', ...names.map(([type, name]) => `--${type}=${name ?? '*'}`), ...settings]
 }
 
