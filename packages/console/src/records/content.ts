@@ -65,6 +65,7 @@ export class Content {
    * else the text.
    */
   get comparisonText(): string {
+    this.searchError ??= this.decoded?.problem ?? null
     const tree = this.text.startsWith('"') ? this.#parseTree() : undefined
     return typeof tree === 'string' ? tree : this.text
   }
@@ -79,6 +80,7 @@ export class Content {
   includes(text: string, bytes: Buffer): boolean {
     if (this.#decode !== null && this.decoded?.json != null) return this.text.includes(text)
     if (this.bytes.includes(bytes)) return true
+    this.searchError ??= this.decoded?.problem ?? null
     // Many JSON encoders escape non-ASCII characters, and some escape the slash. So if the content
     // has escapes, also search it with the unnecessary ones removed.
     if (!this.bytes.includes(backslash)) return false

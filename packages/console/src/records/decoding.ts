@@ -50,7 +50,7 @@ interface Unframed {
 
 interface SchemaLoader {
   schema(name: SchemaName): Promise<Schema>
-  subjectsOf(id: string): Promise<string[]>
+  subjectsOf(id: string): Promise<string[] | null>
 }
 
 /**
@@ -80,7 +80,7 @@ export class RecordDecoder {
   readonly #topicSchemas: Readonly<Record<Part, Schema>>
   readonly #referencedSchemas = new Map<string, Schema>()
   /** The subjects of the schema IDs that 8-byte keys and values appear to reference. */
-  readonly #subjectsById = new Map<string, readonly string[]>()
+  readonly #subjectsById = new Map<string, readonly string[] | null>()
   #lookupMs = 0
 
   private constructor(load: SchemaLoader, topic: string, key: Schema, value: Schema) {
@@ -152,15 +152,21 @@ export class RecordDecoder {
   }
 
   /**
-   * Decides whether eight bytes are a schema ID with data rather than a 64-bit integer. The schema
-   * must not belong only to other topics. If its subjects name no topic, it must fit the data.
+   * Decides whether eight bytes are a schema ID with data or a 64-bit integer. If they could be
+   * either, it returns the reason, which a search reports since it may have missed the record.
    */
-  #isFramedDespiteLength(schema: Schema, frame: Frame, part: Part): boolean {
-    if (schema.format === 'none') return false
-    const subjects = this.#subjectsById.get(frame.name.name) ?? []
-    if (subjects.includes(`${this.#topic}-${part}`)) return true
-    if (subjects.length > 0 && subjects.every(each => /-(?:key|value)$/.test(each))) return false
-    return decode(schema, frame).problem === null
+  #isFramedDespiteLength(schema: Schema, frame: Frame, part: Part): boolean | string {
+    if (schema.format === 'none')
+      return schema.isAbsent && schema !== notLookedUp ? false : schema.problem
+    const ownSubject = `${this.#topic}-${part}`
+    const subjects = this.#subjectsById.get(frame.name.name) ?? null
+    if (subjects?.includes(ownSubject)) return true
+    if (decode(schema, frame).problem !== null) return false
+    const doubt = `An 8-byte ${part} fits ${schemaText(frame.name)} but may be a 64-bit integer`
+    if (subjects === null) return `${doubt}, and the registry did not list the schema's subjects.`
+    if (subjects.length > 0 && subjects.every(each => /-(?:key|value)$/.test(each)))
+      return `${doubt}. To decode it, register the schema under ${ownSubject}.`
+    return true
   }
 
   #decodeContent(record: StoredRecord, part: Part, frame: Frame | null): Content | null {
@@ -174,13 +180,22 @@ export class RecordDecoder {
       const isFramed = mayBeLong(frame)
         ? this.#isFramedDespiteLength(referenced, frame, part)
         : referenced.format !== 'none' || isAbsent(fallback)
-      if (isFramed) return new Content(bytes, () => decode(referenced, frame))
+      if (isFramed === true) return new Content(bytes, () => decode(referenced, frame))
+      if (isFramed !== false && isAbsent(fallback))
+        return new Content(bytes, () => undecoded(isFramed))
     }
     if (isAbsent(fallback)) return new Content(bytes)
     const name = { by: 'subject', name: `${this.#topic}-${part}` } as const
     return new Content(bytes, () => decode(fallback, { name, payload: bytes }))
   }
 }
+
+const undecoded = (problem: string): Decoded => ({
+  format: 'binary',
+  json: null,
+  schema: null,
+  problem,
+})
 
 const isAbsent = (schema: Schema): boolean => schema.format === 'none' && schema.isAbsent
 const hasFraming = (data: Frame | Unframed): data is Frame => data.name.by !== 'subject'
@@ -278,11 +293,6 @@ function decodeInternal(topic: string, record: StoredRecord, part: Part): Decode
     return { format: 'kafka', json, schema: null, problem: null }
   } catch (error) {
     if (!(error instanceof ProtocolError)) throw error
-    return {
-      format: 'binary',
-      json: null,
-      schema: null,
-      problem: `The record cannot be decoded: ${error.message}.`,
-    }
+    return undecoded(`The record cannot be decoded: ${error.message}.`)
   }
 }

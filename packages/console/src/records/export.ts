@@ -20,6 +20,7 @@ import {
   parseCursor,
   rangeFields,
   timeZoneField,
+  todayField,
 } from './range.ts'
 import { Matcher, openDecoder, type Column } from './rows.ts'
 import { Scan } from './scan.ts'
@@ -32,6 +33,7 @@ export const exportFields = {
   ...rangeFields,
   filter: filterField,
   timeZone: timeZoneField,
+  todayMs: todayField,
   format: oneOf('jsonl', 'csv'),
   /** The cursor of a search or a tail. If set, only the range that it covered is exported. */
   found: cursorField,

@@ -69,20 +69,25 @@ const quotedLengthMax = 80
 /**
  * Returns null for an empty filter, which every record matches. Times without an offset are read in
  * `timeZone`, so that a filter means the same on every node, whatever the node's own zone is.
+ * Times without a date are on the day of `todayMs`.
  * @throws FilterError
  */
-export function parseFilter(text: string, timeZone = 'UTC'): Condition | null {
+export function parseFilter(
+  text: string,
+  timeZone = 'UTC',
+  todayMs = Date.now(),
+): Condition | null {
   if (text.length > filterLengthMax)
     throw new FilterError(`A filter must not exceed ${filterLengthMax} characters.`)
   if (text.trim() === '') return null
   if (!filterSyntax.test(text)) return { kind: 'anywhere', text: text.trim() }
-  return new Parser(text, timeZone).parseAll()
+  return new Parser(text, timeZone, todayMs).parseAll()
 }
 
-/** Parses a date, a date and time, or a time of the current day. Returns null for other text. */
-function parseTime(text: string, timeZone: string): number | null {
+/** Parses a date, a date and time, or a time of day. Returns null for other text. */
+function parseTime(text: string, timeZone: string, todayMs: number): number | null {
   const isTimeOfDay = /^\d\d:/.test(text)
-  const dateTime = isTimeOfDay ? `${currentDateIn(timeZone).toString()}T${text}` : text
+  const dateTime = isTimeOfDay ? `${dateAt(todayMs, timeZone).toString()}T${text}` : text
   const utcMs = parseTimestamp(dateTime, 'utc')
   const hasOffset = /[Z+-]/.test(dateTime.slice('2026-12-01'.length))
   if (utcMs === null || hasOffset) return utcMs
@@ -92,8 +97,10 @@ function parseTime(text: string, timeZone: string): number | null {
     .toZonedDateTime(requireTimeZone(timeZone)).epochMilliseconds
 }
 
-const currentDateIn = (timeZone: string): Temporal.PlainDate =>
-  Temporal.Now.plainDateISO(requireTimeZone(timeZone))
+const dateAt = (timeMs: number, timeZone: string): Temporal.PlainDate =>
+  Temporal.Instant.fromEpochMilliseconds(timeMs)
+    .toZonedDateTimeISO(requireTimeZone(timeZone))
+    .toPlainDate()
 
 function requireTimeZone(timeZone: string): string {
   try {
@@ -125,11 +132,13 @@ export function pathText({ root, steps }: Path): string {
 class Parser {
   readonly #text: string
   readonly #timeZone: string
+  readonly #todayMs: number
   #position = 0
 
-  constructor(text: string, timeZone: string) {
+  constructor(text: string, timeZone: string, todayMs: number) {
     this.#text = text
     this.#timeZone = timeZone
+    this.#todayMs = todayMs
   }
 
   parseAll(): Condition {
@@ -208,7 +217,7 @@ class Parser {
       spacedTime === null ? this.#literal() : { type: 'string', text: spacedTime }
     if (literal.type === 'number' || root === 'key' || root === 'value' || root === 'headers')
       return literal
-    const timeMs = root === 'time' ? parseTime(literal.text, this.#timeZone) : null
+    const timeMs = root === 'time' ? parseTime(literal.text, this.#timeZone, this.#todayMs) : null
     if (timeMs !== null) return { type: 'number', text: String(timeMs) }
     this.#position = start
     return this.#fail(root === 'time' ? 'a time such as 2026-12-01T10:00' : 'a number')

@@ -14,6 +14,7 @@ import {
   parseCursor,
   selectionFields,
   timeZoneField,
+  todayField,
   unreadableMessages,
 } from './range.ts'
 import { Matcher, openDecoder, type Column, type RecordRow } from './rows.ts'
@@ -31,6 +32,7 @@ export const followFields = {
   ...selectionFields,
   filter: filterField,
   timeZone: timeZoneField,
+  todayMs: todayField,
   cursor: cursorField,
 }
 
@@ -79,6 +81,7 @@ export async function* follow(
   yield { kind: 'begin', columns: matcher.columns, cursor: tail.cursor }
   let refreshedMs = performance.now()
   let lastErrors = ''
+  let lastCursor = tail.cursor
   for (;;) {
     await sleep(pollEveryMs, undefined, { signal: context.signal })
     if (performance.now() - refreshedMs >= metadataRefreshMs) {
@@ -87,7 +90,10 @@ export async function* follow(
     }
     const line = await tail.poll()
     const hasChanges = line.records + line.skipped + line.notices.length > 0
-    if (hasChanges || line.unread.join() !== lastErrors) yield line
+    // The cursor also changes without records, as when a partition's end becomes known. A client
+    // that resumed from the older cursor would miss the records that arrived in between.
+    if (hasChanges || line.cursor !== lastCursor || line.unread.join() !== lastErrors) yield line
+    lastCursor = line.cursor
     lastErrors = line.unread.join()
   }
 }

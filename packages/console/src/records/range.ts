@@ -27,6 +27,11 @@ export const selectionFields = {
 export const filterField = optional(text({ bytesMax: 4 * filterLengthMax, mayBeEmpty: true }), '')
 /** The zone, such as `Europe/Berlin`, of a filter's times that have no offset. */
 export const timeZoneField = optional(text({ bytesMax: 100 }), 'UTC')
+/**
+ * Any time on the day of a filter's times that have no date. Without it, a request that resumes
+ * after midnight would apply them to the next day.
+ */
+export const todayField = optional(integer({ min: 0, max: Date.UTC(9999, 0) }))
 /** A cursor needs up to 60 bytes per partition. */
 export const cursorField = optional(text({ bytesMax: 1_000_000 }))
 

@@ -68,6 +68,7 @@ export const openDecoder = (context: RequestContext, topic: string): Promise<Rec
 interface Criteria {
   readonly filter?: string
   readonly timeZone?: string
+  readonly todayMs?: number | undefined
   readonly sinceMs?: number | undefined
   readonly untilMs?: number | undefined
 }
@@ -83,8 +84,9 @@ export class Matcher {
   #unsearchedCount = 0
   #unsearchedReason = ''
 
-  constructor({ filter = '', timeZone, sinceMs = -Infinity, untilMs = Infinity }: Criteria) {
-    const condition = parseFilterInput(filter, timeZone)
+  constructor(criteria: Criteria) {
+    const { sinceMs = -Infinity, untilMs = Infinity } = criteria
+    const condition = parseFilterInput(criteria)
     // Producers choose the timestamps, so the offsets of a time range can include other times.
     this.#isInRange = timeMs => timeMs >= sinceMs && timeMs <= untilMs
     this.#matches = compileFilter(condition)
@@ -142,9 +144,9 @@ export class Matcher {
   }
 }
 
-function parseFilterInput(filter: string, timeZone: string | undefined): Condition | null {
+function parseFilterInput({ filter = '', timeZone, todayMs }: Criteria): Condition | null {
   try {
-    return parseFilter(filter, timeZone)
+    return parseFilter(filter, timeZone, todayMs)
   } catch (error) {
     throw error instanceof FilterError ? new HttpError(400, error.message) : error
   }

@@ -32,7 +32,7 @@ export class Schemas {
   readonly #settings: SchemaSettings
   readonly #cache = new Map<
     string,
-    { readonly schema: Promise<Schema | null>; readonly untilMs: number }
+    { readonly result: Promise<unknown>; readonly untilMs: number }
   >()
   #parsedBytes = 0
 
@@ -67,19 +67,14 @@ export class Schemas {
     return { format: 'none', problem, isAbsent: true }
   }
 
-  /** Returns the subjects that use a schema ID, or none if no registry reports them. */
-  async subjectsOf(id: string, builtIn: RegistryTransport | null): Promise<string[]> {
+  /** Returns the subjects that use a schema ID, or null if the registry failed to report them. */
+  async subjectsOf(id: string, builtIn: RegistryTransport | null): Promise<string[] | null> {
     const { schemaRegistryUrl: url } = this.#settings
-    const transport = url ? externalTransport(url, schemaBytesMax) : builtIn
-    if (transport === null) return []
-    const signal = AbortSignal.timeout(registryTimeoutMs)
-    try {
-      return await new RegistryClient(request => transport(request, signal)).subjectsOf(id)
-    } catch (error) {
-      // The ID may come from the schema directory, and some registries lack this route.
-      if (error instanceof RegistryClientError) return []
-      throw error
-    }
+    // Caching the built-in registry's responses would bypass its authorization of each user.
+    if (!url) return builtIn === null ? [] : fetchSubjects(id, builtIn)
+    return this.#cached(`subjects ${id}`, () =>
+      fetchSubjects(id, externalTransport(url, schemaBytesMax)),
+    )
   }
 
   async #fromDirectory({ name }: SchemaName): Promise<Schema | null> {
@@ -126,14 +121,27 @@ export class Schemas {
   }
 
   /** Failures are cached too, so that an unresponsive registry does not delay every request. */
-  #cached(key: string, load: () => Promise<Schema | null>): Promise<Schema | null> {
+  #cached<T>(key: string, load: () => Promise<T>): Promise<T> {
     const cached = this.#cache.get(key)
-    if (cached !== undefined && performance.now() < cached.untilMs) return cached.schema
+    if (cached !== undefined && performance.now() < cached.untilMs)
+      return cached.result as Promise<T>
     this.#cache.delete(key)
     if (this.#cache.size >= cacheSizeMax)
       this.#cache.delete(this.#cache.keys().next().value as string)
-    const schema = load()
-    this.#cache.set(key, { schema, untilMs: performance.now() + cacheTtlMs })
-    return schema
+    const result = load()
+    this.#cache.set(key, { result, untilMs: performance.now() + cacheTtlMs })
+    return result
+  }
+}
+
+async function fetchSubjects(id: string, transport: RegistryTransport): Promise<string[] | null> {
+  const signal = AbortSignal.timeout(registryTimeoutMs)
+  try {
+    return await new RegistryClient(request => transport(request, signal)).subjectsOf(id)
+  } catch (error) {
+    if (!(error instanceof RegistryClientError)) throw error
+    // A 404 is not a failure: the ID may come from the schema directory, and some registries lack
+    // this route.
+    return error.status === 404 ? [] : null
   }
 }

@@ -12,6 +12,7 @@ import {
   orderField,
   rangeFields,
   timeZoneField,
+  todayField,
   unreadableMessages,
   emptyRangeMessage,
   type ResolvedRange,
@@ -25,7 +26,12 @@ export const browseFields = {
   order: orderField,
   limit: optional(integer({ min: 1, max: rowsMax }), 100),
 }
-export const searchFields = { ...browseFields, filter: filterField, timeZone: timeZoneField }
+export const searchFields = {
+  ...browseFields,
+  filter: filterField,
+  timeZone: timeZoneField,
+  todayMs: todayField,
+}
 
 export const searchBudget: Omit<Budget, 'rows'> = {
   bytes: 256_000_000,
@@ -72,7 +78,7 @@ export const progressMs = 250
 
 export async function* search(
   context: RequestContext,
-  input: Input<typeof browseFields> & { readonly filter?: string; readonly timeZone?: string },
+  input: Input<typeof browseFields> & Partial<Input<typeof searchFields>>,
   budget = searchBudget,
 ): AsyncGenerator<SearchLine> {
   const matcher = new Matcher(input)

@@ -14,6 +14,7 @@ import {
 } from '@trimaran/protocol'
 import { expect, onTestFinished, test } from 'vitest'
 import { RecordDecoder } from '../../src/records/decoding.ts'
+import { Matcher } from '../../src/records/rows.ts'
 import { Schemas } from '../../src/records/schema-sources.ts'
 
 const field = (name: string, number: number, type: number, more = {}) => ({
@@ -315,9 +316,64 @@ test('eight bytes are decoded only with a schema that can belong to the topic', 
   })
   const hi = Buffer.of(4, 104, 105)
   expect((await decoded(registry, framed(1, hi))).json).toBe('"hi"')
-  expect(await decoded(registry, framed(1, hi), { topic: 'counts' })).toBeNull()
+  expect((await decoded(registry, framed(1, hi), { topic: 'counts' })).json).toBeNull()
   expect((await decoded(registry, framed(2, hi), { topic: 'counts' })).json).toBe('"hi"')
   expect(await decoded(registry, framed(2, Buffer.of(100, 0, 0)), { topic: 'counts' })).toBeNull()
+})
+
+/** The Avro long 123456, which takes eight bytes with its schema ID. */
+const longKey = framed(1, Buffer.of(0x80, 0x89, 0x0f))
+
+async function searchKey(schemas: Schemas, topic: string, filter = 'key = 123456', key = longKey) {
+  const matcher = new Matcher({ filter })
+  const select = matcher.selectRows(await RecordDecoder.open(schemas, topic), () => true)
+  const record = { offset: 0, timestampMs: 0, key, value: null, headers: [] }
+  const isFound = (await select({ partition: 0, record })) !== null
+  return { isFound, notice: matcher.takeNotices().join() }
+}
+
+test.each(['key = 123456', 'key contains 123456', '123456'])(
+  'the search for %s reports an 8-byte key whose schema belongs to another topic',
+  async filter => {
+    const schemas = new Schemas(
+      await registryOf({
+        '/r/schemas/ids/1': { schema: '"long"' },
+        '/r/schemas/ids/1/subjects': ['orders-key'],
+      }),
+    )
+    expect(await searchKey(schemas, 'orders', filter)).toEqual({ isFound: true, notice: '' })
+    expect(await searchKey(schemas, 'orders-dlq', filter)).toEqual({
+      isFound: false,
+      notice: expect.stringMatching(/1 record .* register the schema under orders-dlq-key/),
+    })
+    for (const plainLong of [framed(1, Buffer.of(0, 0, 7)), framed(9, Buffer.of(0, 0, 7))])
+      expect((await searchKey(schemas, 'orders-dlq', filter, plainLong)).notice).toBe('')
+  },
+)
+
+test.each([
+  [200, true, /^$/],
+  [404, true, /^$/],
+  [500, false, /did not list the schema's subjects/],
+])('status %i for the subjects of a schema is cached', async (status, isFound, notice) => {
+  const registry = await registryOf({
+    '/r/schemas/ids/1': { schema: '"long"' },
+    '/r/schemas/ids/1/subjects': response => response.writeHead(status).end('["orders-key"]'),
+  })
+  const schemas = new Schemas(registry)
+  for (let poll = 0; poll < 3; poll++)
+    expect(await searchKey(schemas, 'orders')).toEqual({
+      isFound,
+      notice: expect.stringMatching(notice),
+    })
+  expect(registry.requests).toHaveLength(2)
+})
+
+test('a search reports an 8-byte key whose schema cannot be loaded', async () => {
+  const registry = await registryOf({
+    '/r/schemas/ids/1': response => response.writeHead(500).end(),
+  })
+  expect((await searchKey(new Schemas(registry), 'orders')).notice).toMatch(/1 cannot be used/)
 })
 
 test('the records of the offsets topic show their fields', async () => {

@@ -225,3 +225,10 @@ test('a CSV field is quoted, cannot start a formula and contains no escape seque
   ])
   expect(csvLine(['', 'a,b'])).toBe('"","a,b"\r\n')
 })
+
+test('a time without a date stays on the day when the search began', () => {
+  const zone = 'Europe/Berlin'
+  expect(parseFilter('time >= 23:00', zone, Date.parse('2026-07-01T00:30+02:00'))).toEqual(
+    parseFilter('time >= 2026-07-01T23:00', zone),
+  )
+})

@@ -120,9 +120,11 @@ interface Scope {
 function ExportMenu({
   search,
   scopes,
+  note,
 }: {
   readonly search: Search
   readonly scopes: readonly (Scope | false)[]
+  readonly note?: string
 }): VNode {
   const [job, setJob] = useState<Job | null>(null)
   const { order: _order, ...range } = search
@@ -136,6 +138,7 @@ function ExportMenu({
     <>
       <Menu label="Export">
         {scopes.map(scope => scope && items(scope))}
+        {note !== undefined && <p class="note">{note}</p>}
         <p class="note">JSON Lines exports are lossless and can be produced again.</p>
       </Menu>
       {job && <Exporting job={job} onClose={() => setJob(null)} />}
@@ -181,6 +184,7 @@ export function FollowExport({
     <ExportMenu
       search={search}
       scopes={[{ label, found: cursor, isEmpty: cursor === undefined }]}
+      note="While paused, an export ends where the pause began."
     />
   )
 }

@@ -100,7 +100,7 @@ function SearchView(props: ModeProps): VNode {
         partitionCount={partitionCount}
         onRepeat={() => setSearchCount(searchCount + 1)}
       >
-        <SearchExport search={search} found={results} />
+        {() => <SearchExport search={search} found={results} />}
       </Toolbar>
       <Panes
         topic={topic}
@@ -122,9 +122,9 @@ interface TailProps {
 }
 
 function TailView({ search, onCursor }: TailProps): VNode {
-  const { topic, filter, timeZone, partitions, committed } = search
+  const { topic, filter, timeZone, todayMs, partitions, committed } = search
   const [isPaused, setPaused] = useState(false)
-  const followed = useTail({ topic, filter, timeZone, partitions, committed }, isPaused)
+  const followed = useTail({ topic, filter, timeZone, todayMs, partitions, committed }, isPaused)
   useEffect(() => onCursor(followed.cursor), [followed.cursor])
   const empty = (
     <Empty
@@ -152,7 +152,9 @@ function FollowView({ topic, partitionCount, searchOptions }: ModeProps): VNode 
   const [searchCount, setSearchCount] = useState(0)
   const [cursor, setCursor] = useState<string | undefined>(undefined)
   // The From control is hidden while following, so it must not limit the export.
-  const search = buildSearch(topic, { ...searchOptions, from: 'newest' }, Date.now())
+  const options = { ...searchOptions, from: 'newest' }
+  const startMs = useMemo(() => Date.now(), [topic, JSON.stringify(options), searchCount])
+  const search = buildSearch(topic, options, startMs)
   return (
     <>
       <Toolbar
@@ -160,7 +162,12 @@ function FollowView({ topic, partitionCount, searchOptions }: ModeProps): VNode 
         partitionCount={partitionCount}
         onRepeat={() => setSearchCount(searchCount + 1)}
       >
-        <FollowExport search={search} cursor={cursor} />
+        {filter => (
+          <FollowExport
+            search={buildSearch(topic, { ...options, filter }, startMs)}
+            cursor={cursor}
+          />
+        )}
       </Toolbar>
       <TailView key={JSON.stringify([search, searchCount])} search={search} onCursor={setCursor} />
     </>

@@ -40,7 +40,7 @@ export interface SearchOptions {
   readonly isFollowing: boolean
 }
 
-export const wholeNumber = (text: string | null | undefined): number | undefined =>
+const wholeNumber = (text: string | null | undefined): number | undefined =>
   /^\d{1,15}$/.test(text ?? '') ? Number(text) : undefined
 
 export function parseSearchOptions(query: URLSearchParams): SearchOptions {
@@ -62,6 +62,7 @@ export function buildSearch(topic: string, options: SearchOptions, nowMs: number
     topic,
     filter: filter.trim() === '' ? undefined : filter,
     timeZone: formatTimeZone(),
+    todayMs: nowMs,
     partitions,
     committed,
     order: from === 'newest' || lengthMs !== undefined ? 'newest' : 'oldest',

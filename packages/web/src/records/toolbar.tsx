@@ -1,14 +1,11 @@
-import type { ComponentChildren, VNode } from 'preact'
+import { parseQuantity } from '@trimaran/common/quantity'
+import type { VNode } from 'preact'
 import { useEffect, useRef, useState } from 'preact/hooks'
 import { formatTimeZone } from '../format.ts'
+import { problemHint } from '../inputs.tsx'
 import { Checkbox, SegmentedControl, Menu, Select } from '../kit/index.ts'
 import { setQuery } from '../location.ts'
-import {
-  type SearchOptions,
-  localTime,
-  startPositionOptions,
-  wholeNumber,
-} from './search-options.ts'
+import { type SearchOptions, localTime, startPositionOptions } from './search-options.ts'
 
 /** Changes search options in the URL. */
 type Apply = typeof setQuery
@@ -122,6 +119,36 @@ function Partitions({
   )
 }
 
+/** The URL holds an offset of up to 15 digits. */
+const startOffset = { label: 'Start offset', unit: 'count', min: 0, max: 10 ** 15 - 1 } as const
+
+function StartOffset({
+  start,
+  apply,
+}: Pick<SearchOptions, 'start'> & { readonly apply: Apply }): VNode {
+  const [invalid, setInvalid] = useState<{ text: string; problem: string } | null>(null)
+  useEffect(() => setInvalid(null), [start])
+  const submit = (text: string): void => {
+    const { value, problem } = text.trim() === '' ? {} : parseQuantity(text, startOffset)
+    setInvalid(problem === undefined ? null : { text, problem })
+    if (problem === undefined) apply({ start: value })
+  }
+  return (
+    <>
+      <input
+        inputMode="numeric"
+        size={10}
+        aria-label={startOffset.label}
+        aria-invalid={invalid !== null}
+        placeholder="0"
+        value={invalid?.text ?? start ?? ''}
+        onChange={event => submit(event.currentTarget.value)}
+      />
+      {problemHint(invalid?.problem)}
+    </>
+  )
+}
+
 function Start({ from, start, apply }: SearchOptions & { readonly apply: Apply }): VNode {
   const selectStart = (id: string): void =>
     apply({
@@ -148,18 +175,7 @@ function Start({ from, start, apply }: SearchOptions & { readonly apply: Apply }
         />
       )}
       {from === 'time' && <small>{formatTimeZone()}</small>}
-      {from === 'offset' && (
-        <input
-          inputMode="numeric"
-          size={10}
-          aria-label="Start offset"
-          placeholder="0"
-          value={start ?? ''}
-          onChange={event =>
-            apply({ start: wholeNumber(event.currentTarget.value.replaceAll(/[,\s]/g, '')) })
-          }
-        />
-      )}
+      {from === 'offset' && <StartOffset start={start} apply={apply} />}
     </>
   )
 }
@@ -169,7 +185,8 @@ interface ToolbarProps {
   readonly partitionCount: number
   /** Repeats the search when Enter is pressed and the filter is unchanged. */
   readonly onRepeat: () => void
-  readonly children?: ComponentChildren
+  /** Renders the Export menu, given the filter as it is currently typed. */
+  readonly children: (filter: string) => VNode
 }
 
 export function Toolbar({
@@ -216,7 +233,8 @@ export function Toolbar({
         ]}
         onChange={selectMode}
       />
-      <div onClick={() => isEdited && apply({})}>{children}</div>
+      {/* Applying the filter would restart a tail, and discard the range that is to be exported. */}
+      <div onClick={() => isEdited && !isFollowing && apply({})}>{children(text)}</div>
     </div>
   )
 }

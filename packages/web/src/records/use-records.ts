@@ -74,13 +74,13 @@ export function useSearch(search: Search) {
         now = { ...now, rows: now.rows.toSorted((a, b) => sign * (a.timeMs - b.timeMs)) }
       setFound(now)
     }
-    const { filter, timeZone, ...range } = { ...search, cursor: before.coverage?.cursor }
+    const { filter, timeZone, todayMs, ...range } = { ...search, cursor: before.coverage?.cursor }
     const reading =
       filter === undefined
         ? readStream('records', { ...range, limit: browsePageRows }, handleLines, stop.signal)
         : readStream(
             'records/search',
-            { ...range, filter, timeZone, limit: searchPageRows },
+            { ...range, filter, timeZone, todayMs, limit: searchPageRows },
             handleLines,
             stop.signal,
           )
@@ -110,6 +110,8 @@ export interface TailResults extends RecordList {
   readonly cursor?: string
 }
 
+const emptyTail: TailResults = { ...emptyResults, skipped: 0, unread: [] }
+
 /**
  * Tails a topic, and continues where it stopped after a pause, a hidden tab or a lost connection.
  * The calling component must be remounted when the input changes.
@@ -118,7 +120,7 @@ export function useTail(
   input: InputOf<'records/follow'>,
   isPaused: boolean,
 ): TailResults & { readonly isRunning: boolean } {
-  const [tail, setFollowed] = useState<TailResults>({ ...emptyResults, skipped: 0, unread: [] })
+  const [tail, setFollowed] = useState(emptyTail)
   const cursor = useRef<string | undefined>(undefined)
   const { error, isRunning } = useStream('records/follow', isPaused ? null : input, {
     restarts: true,
@@ -140,5 +142,13 @@ export function useTail(
         })
     },
   })
-  return { ...tail, error, isRunning }
+  // The cursor of a deleted topic is rejected forever, so the next connection must start afresh.
+  const isRecreated = error?.status === 409
+  useEffect(() => {
+    if (!isRecreated) return
+    cursor.current = undefined
+    const notice = `${input.topic} was deleted and recreated. Following restarted at its end.`
+    setFollowed({ ...emptyTail, notices: [notice] })
+  }, [error])
+  return { ...tail, error: isRecreated ? undefined : error, isRunning }
 }

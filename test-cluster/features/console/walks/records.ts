@@ -125,6 +125,51 @@ walk(
   },
 )
 
+walk('Follow exports with an edited filter, and keeps its rows', async ({ cluster, viewer }) => {
+  const { page } = viewer
+  await cluster.createTopic({ name: 'edited', partitions: 1 })
+  await viewer.open('#/topics/edited/records?mode=follow')
+  await viewer.sees(/^Following$/)
+  await cluster.produce('edited', { value: 'paid' }, { value: 'declined' })
+  await viewer.sees('2 new records')
+  await page.getByRole('textbox', { name: 'Filter' }).fill('paid')
+  await viewer.click('Export')
+  await viewer.sees('While paused, an export ends where the pause began.')
+  const lines = await saved(viewer, () => viewer.click('New matches as JSON Lines'))
+  expect(JSON.parse(lines).value).toBe('paid')
+  await viewer.click('Close')
+  expect(await locateRecordRows(page).count()).toBe(2)
+})
+
+walk('Follow restarts after the topic is recreated', async ({ cluster, viewer }) => {
+  const listed = () => locateRecordRows(viewer.page).locator('td:last-child').allTextContents()
+  await cluster.createTopic({ name: 'recreated', partitions: 1 })
+  await viewer.open('#/topics/recreated/records?mode=follow')
+  await viewer.sees(/^Following$/)
+  await cluster.produce('recreated', { value: 'before' })
+  await viewer.sees('1 new record')
+  await viewer.click('Pause')
+  await cluster.deleteTopic('recreated')
+  await cluster.createTopic({ name: 'recreated', partitions: 1 })
+  await viewer.click('Resume')
+  await viewer.sees('recreated was deleted and recreated. Following restarted')
+  await viewer.sees(/^Following$/)
+  await cluster.produce('recreated', { value: 'after' })
+  await expect.poll(listed, { timeout: 10_000 }).toEqual(['after'])
+})
+
+walk('an ambiguous start offset is rejected', async ({ viewer }) => {
+  await viewer.open('#/topics/payments/records?from=offset')
+  const offset = viewer.page.getByLabel('Start offset')
+  await offset.fill('0,500')
+  await offset.press('Enter')
+  await viewer.sees(/^Start offset.*"0,500"/)
+  expect(viewer.page.url()).not.toContain('start=')
+  await offset.fill('1,500')
+  await offset.press('Enter')
+  await expect.poll(() => viewer.page.url()).toContain('start=1500')
+})
+
 walk('times are shown and read in the named time zone', async ({ cluster, browser }) => {
   const zone = 'America/Los_Angeles'
   await using viewer = await Viewer.at(browser, cluster.consoleLink(1), zone)
