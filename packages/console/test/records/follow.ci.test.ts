@@ -1,17 +1,24 @@
-import { expect, test, vi } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { follow } from '../../src/records/follow.ts'
 import { parseCursor } from '../../src/records/range.ts'
 import { Schemas } from '../../src/records/schema-sources.ts'
-import { openForReading } from '../../src/records/topic-log.ts'
-
-vi.mock('../../src/records/topic-log.ts', { spy: true })
+import { TopicReader } from '../../src/records/topic-log.ts'
 
 test('the cursor is sent as soon as an initially unreadable partition reports its end', async () => {
   const bounds = vi
-    .fn(async () => new Map([[0, { start: 0, stable: 7, end: 7, offsetsForTimes: [] }]]))
+    .spyOn(TopicReader.prototype, 'bounds')
     .mockResolvedValueOnce(new Map([[0, { why: 'there is no leader' }]]))
-  vi.mocked(openForReading).mockResolvedValue({ id: 'id', partitions: () => [0], bounds })
-  const context = { signal: AbortSignal.timeout(4000), shared: () => new Schemas({}) }
+    .mockResolvedValue(new Map([[0, { start: 0, stable: 7, end: 7, offsetsForTimes: [] }]]))
+  onTestFinished(() => bounds.mockRestore())
+  const context = {
+    client: {
+      request: async () => ({ topics: [] }),
+      topic: async () => ({ topicId: 'id', partitions: [{ partitionIndex: 0, leaderId: 1 }] }),
+    },
+    permissionLimit: null,
+    signal: AbortSignal.timeout(4000),
+    shared: () => new Schemas({}),
+  }
   const lines = follow(context, { topic: 'orders' })
   expect((await lines.next()).value.kind).toBe('begin')
   const { cursor } = (await lines.next()).value
