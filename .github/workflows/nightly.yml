@@ -24,7 +24,7 @@ jobs:
           - tiering-seeds
           - tier-recovery-seeds
           - mirror-seeds mirror/interruptions client-batches
-          - disk-seeds registry-seeds registry
+          - disk-seeds registry-seeds registry rest-proxy
           - compat/clients test-server streams on-top move-from-kafka import features/mirror
           - test-cluster/**/apache-* test-cluster/**/scripts-* consoles
           - any-language test-command/backpressure oauth-tokens

@@ -1,5 +1,4 @@
-/** Metrics, Jolokia, profiles and client rates. The built package loads this on first use. */
-export { reportClientRates } from './client-rates/report.ts'
+/** Metrics, Jolokia and profiles. The built package loads this on first use. */
 export { partitionBeans, registryBeans } from './metrics/beans.ts'
 export { writeItemMetrics } from './metrics/item-metrics.ts'
 export { fetchGroupEndOffsets } from './metrics/group-end-offsets.ts'

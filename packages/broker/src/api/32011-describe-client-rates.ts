@@ -5,7 +5,7 @@
  */
 import { errorCodes, privateApis } from '@trimaran/protocol'
 import { handler } from '../dispatch/handler.ts'
-import { reportClientRates } from '../monitoring.lazy.ts'
+import { reportClientRates } from '../client-rates.lazy.ts'
 
 export const describeClientRates = handler({
   api: privateApis.describeClientRates,

@@ -4,8 +4,8 @@
  * new connection, client, topic or partition.
  */
 import type { Clock, TopicId } from '@trimaran/common'
+import type { RequestHeader } from '@trimaran/protocol'
 import type { ConnectionContext } from '@trimaran/protocol/connection'
-import type { RequestOrigin } from '../dispatch/context.ts'
 import { counters, intervalCount, intervalMs, Meter, MeterTable } from './meters.ts'
 
 /** A client ID can have 32,767 characters. */
@@ -20,7 +20,13 @@ const partitionMetersMax = 32_768
 /** A shorter window, just after startup, would turn one request into a high rate. */
 const windowMsMin = 1000
 
-type Origin = Pick<RequestOrigin, 'connection' | 'header' | 'requestNumber' | 'isRateCounted'>
+/** The fields of a `RequestOrigin` that identify a request and its client. */
+interface Origin {
+  readonly connection: ConnectionContext
+  readonly header: RequestHeader
+  readonly requestNumber: number
+  isRateCounted: boolean
+}
 
 interface Client {
   readonly key: string

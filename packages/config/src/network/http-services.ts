@@ -12,8 +12,10 @@ export interface HttpService {
   readonly title: string
   /** The realm in WWW-Authenticate. */
   readonly realm: string
-  /** Its settings are PREFIX.listener, PREFIX.auth.listener.name and PREFIX.allow.plaintext. */
+  /** PREFIX.listener enables it. */
   readonly keyPrefix: string
+  readonly authListenerKey: string
+  readonly allowPlaintextKey: string
   /** Its own TLS settings are `listener.name.NAME.ssl.*`. */
   readonly listenerName: string
 }
@@ -23,6 +25,8 @@ export const registryService: HttpService = {
   title: 'schema registry',
   realm: 'Schema Registry',
   keyPrefix: 'schema.registry',
+  authListenerKey: 'schema.registry.auth.listener.name',
+  allowPlaintextKey: 'schema.registry.allow.plaintext',
   listenerName: 'REGISTRY',
 }
 
@@ -31,6 +35,8 @@ export const proxyService: HttpService = {
   title: 'REST proxy',
   realm: 'REST Proxy',
   keyPrefix: 'rest.proxy',
+  authListenerKey: 'rest.proxy.auth.listener.name',
+  allowPlaintextKey: 'rest.proxy.allow.plaintext',
   listenerName: 'REST',
 }
 

@@ -1,4 +1,5 @@
 /** Assesses how the port of the registry or the REST proxy is protected. */
+import type { HttpService } from '@trimaran/config/http-services'
 import type { ServerConfig } from '@trimaran/config/server-config'
 import { Settings } from '@trimaran/metadata'
 import type { ServicePolicy } from '../http-service/policy.ts'
@@ -6,8 +7,8 @@ import { assessKafka } from './kafka.ts'
 import { type Assessment, finding } from './protection.ts'
 import type { NodeSocket } from './sockets.ts'
 
-function hintsOf(keyPrefix: string): Readonly<Record<string, string>> {
-  const authenticationHint = `require authentication on a Kafka listener; see ${keyPrefix}.auth.listener.name`
+function hintsOf({ keyPrefix, authListenerKey }: HttpService): Readonly<Record<string, string>> {
+  const authenticationHint = `require authentication on a Kafka listener; see ${authListenerKey}`
   return {
     'anonymous-access': authenticationHint,
     'anonymous-with-acls': authenticationHint,
@@ -22,7 +23,7 @@ export function assessHttpService(
   { service, listener, authListenerName, mechanisms, tlsProperties }: ServicePolicy,
 ): Assessment {
   const { name, keyPrefix } = service
-  const hints = hintsOf(keyPrefix)
+  const hints = hintsOf(service)
   const transport = listener.hasTls ? 'SSL' : 'PLAINTEXT'
   const protocol = mechanisms === null ? transport : (`SASL_${transport}` as const)
   const sasl = config.sasl.get(authListenerName)
@@ -40,7 +41,7 @@ export function assessHttpService(
   const weakensListener =
     !listener.hasTls &&
     config.securityProtocols.get(authListenerName) === 'SASL_SSL' &&
-    !new Settings(config.properties).boolean(`${keyPrefix}.allow.plaintext`)
+    !new Settings(config.properties).boolean(service.allowPlaintextKey)
   if (!weakensListener) return { ...assessment, findings }
   const message = `the ${name} takes the passwords and tokens of listener ${authListenerName} without TLS`
   const hint = `use https:// in ${keyPrefix}.listener`

@@ -34,8 +34,7 @@ function describeListener({ securityProtocols, properties, links }: ServerConfig
   return { name, clientAuth, hasSasl: usesSasl(protocol), isInterBroker }
 }
 
-function chooseAuthListener(config: ServerConfig, { keyPrefix }: HttpService) {
-  const authListenerKey = `${keyPrefix}.auth.listener.name`
+function chooseAuthListener(config: ServerConfig, { authListenerKey }: HttpService) {
   // A SASL listener without a supported mechanism rejects every client.
   const isClosed = (name: string): boolean => config.sasl.get(name)?.mechanisms.length === 0
   const listeners = config.listeners
