@@ -78,7 +78,8 @@ export interface Cancellation extends ActiveReassignment {
 /**
  * As in Kafka, a reassignment lists its target replicas first and does not record the original
  * order. Cancelling a move from 1,2 to 2,3 therefore leaves 2,1, and leadership would then move to
- * node 2. Where the order was lost, the current leader becomes the preferred leader instead.
+ * node 2. If the leader was moved back in this way, it becomes the preferred leader again. A leader
+ * that is among the target replicas may only be standing in after a failover, so it stays in place.
  */
 export function planCancellations(
   reassignments: readonly ActiveReassignment[],
@@ -91,10 +92,11 @@ export function planCancellations(
   )
   return reassignments.map(move => {
     const original = originalReplicas(move)
-    const leader = leaders.get(toPartitionName(move))
+    const leader = leaders.get(toPartitionName(move)) ?? -1
     const isOrderKept = original.every(id => move.removing.includes(id))
+    if (isOrderKept || !move.removing.includes(leader)) return { ...move, restored: original }
     const leaderFirst = original.toSorted((a, b) => Number(b === leader) - Number(a === leader))
-    return { ...move, restored: isOrderKept ? original : leaderFirst }
+    return { ...move, restored: leaderFirst }
   })
 }
 
@@ -123,7 +125,7 @@ export async function applyCancellations(
   return outcomes.map(each => failures.get(toPartitionName(each)) ?? each)
 }
 
-/** Cancels reassignments without moving leadership. See `planCancellations`. */
+/** Cancels reassignments, and restores preferred leaders as `planCancellations` describes. */
 export async function cancelKeepingLeaders(
   client: ClusterClient,
   reassignments: readonly ActiveReassignment[],
