@@ -1,22 +1,34 @@
 import { expect, test } from 'vitest'
-import { builtInDefault, dynamicKeysProblem } from '../src/keys/dynamic-keys.ts'
+import {
+  brokerKeyProblems,
+  builtInDefault,
+  withTopicKeySuggestion,
+} from '../src/keys/dynamic-keys.ts'
 
 test.for([
-  ['broker', 'retention.ms', 'Its broker equivalent is log.retention.ms.'],
-  ['broker', 'remote.storage.enable', 'Set it on each topic.'],
-  ['broker', 'log.retension.ms', 'Did you mean log.retention.ms?'],
-  ['broker', 'retension.ms', 'Did you mean log.retention.ms?'],
-  ['broker', 'Log.Retention.Ms ', 'Did you mean log.retention.ms?'],
-  ['broker', 'x', 'Unknown broker config "x".'],
-  ['topic', 'log.retention.ms', 'Did you mean retention.ms?'],
-  ['topic', 'retension.ms', 'Did you mean retention.ms?'],
-] as const)('the %s key "%s" is rejected', ([resourceType, key, advice]) => {
-  expect(dynamicKeysProblem(resourceType, ['min.insync.replicas', key])).toContain(advice)
+  ['retention.ms', 'Its broker equivalent is log.retention.ms.'],
+  ['remote.storage.enable', 'Set it on each topic.'],
+  ['log.retension.ms', 'Did you mean log.retention.ms?'],
+  ['retension.ms', 'Did you mean log.retention.ms?'],
+  ['Log.Retention.Ms ', 'Did you mean log.retention.ms?'],
+  ['x', 'Unknown broker config "x".'],
+] as const)('the broker key "%s" is reported', ([key, advice]) => {
+  expect(brokerKeyProblems(['min.insync.replicas', key])).toEqual([expect.stringContaining(advice)])
+})
+
+test.for([
+  ['log.retention.ms', '. Did you mean retention.ms?'],
+  ['retension.ms', '. Did you mean retention.ms?'],
+  ['remote.storage.enable', ''],
+  ['x', ''],
+])('a rejection of the topic key "%s" gets the suggestion "%s"', ([key, suggestion]) => {
+  const errorMessage = `Unknown topic config name: ${key}`
+  expect(withTopicKeySuggestion({ errorMessage }).errorMessage).toBe(errorMessage + suggestion)
 })
 
 test('keys with a listener prefix, and keys that are only dynamic, are known', () => {
   const keys = ['listener.name.outside.ssl.keystore.location', 'leader.replication.throttled.rate']
-  expect(dynamicKeysProblem('broker', keys)).toBeNull()
+  expect(brokerKeyProblems(keys)).toEqual([])
 })
 
 test('a default that is defined in hours applies to the key in milliseconds', () => {

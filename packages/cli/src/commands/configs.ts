@@ -1,5 +1,5 @@
-import { apis, errorCodes, type IncomingResponseOf } from '@trimaran/protocol'
-import { dynamicKeysProblem } from '@trimaran/config/dynamic-keys'
+import { apis, errorCodes, privateApis, type IncomingResponseOf } from '@trimaran/protocol'
+import { brokerKeyProblems, withTopicKeySuggestion } from '@trimaran/config/dynamic-keys'
 import { ignoredKeyWarnings } from '@trimaran/config/ignored-keys'
 import { printable } from '@trimaran/common/printable'
 import { formatKafkaError, type ClusterClient, type KafkaConnection } from '@trimaran/client'
@@ -86,11 +86,12 @@ async function fetchConfigs(
   return result.configs
 }
 
-function requireKnownKeys({ resourceType }: ConfigResource, keys: readonly string[]): void {
-  const isTopic = resourceType === resourceTypes.topics
-  if (!isTopic && resourceType !== resourceTypes.brokers) return
-  const problem = dynamicKeysProblem(isTopic ? 'topic' : 'broker', keys)
-  if (problem !== null) throw new CliError(printable(problem))
+function checkBrokerKeys(connection: KafkaConnection, keys: readonly string[]): void {
+  const isTrimaran = connection.versionOf(privateApis.describeNode) !== null
+  for (const problem of brokerKeyProblems(keys)) {
+    if (isTrimaran) throw new CliError(printable(problem))
+    printWarning(printable(problem))
+  }
 }
 
 function warnAboutIgnoredKeys(dynamicKeys: readonly string[]): void {
@@ -157,13 +158,11 @@ export async function alter(
   const configs = [...settings, ...options.delete.map(resetToDefault)]
   if (configs.length === 0)
     throw new UsageError('Nothing to change. Specify --set key=value or --delete key.')
-  requireKnownKeys(
-    resource,
-    settings.map(([key]) => key),
-  )
   await withClient(options, async client => {
     const connection = await connectionFor(client, resource)
     const keys = configs.map(([key]) => key)
+    const keysToSet = settings.map(([key]) => key)
+    if (resource.resourceType === resourceTypes.brokers) checkBrokerKeys(connection, keysToSet)
     const fetchChanged = () => fetchConfigs(connection, resource, isLoggers(resource) ? null : keys)
     // Ignore errors here: the alter request rejects an unknown topic or key with a better message.
     const before = options.json === true ? null : await fetchChanged().catch(() => null)
@@ -171,10 +170,10 @@ export async function alter(
     reportOutcomes(
       options.json,
       `Altered ${kind}`,
-      outcomes.map(each => ({ ...each, name })),
+      outcomes.map(each => ({ ...withTopicKeySuggestion(each), name })),
     )
     const isDone = outcomes.every(({ errorCode }) => errorCode === errorCodes.NONE)
-    if (isDone) warnAboutIgnoredKeys(keys.slice(0, options.set.length))
+    if (isDone) warnAboutIgnoredKeys(keysToSet)
     const { topicName } = parseDeadLetterSettings(new Map(settings))
     if (isDone && topicName !== '') await warnAboutDeadLetterTopic(client, topicName)
     if (!isDone || before === null) return

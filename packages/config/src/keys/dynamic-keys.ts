@@ -24,29 +24,29 @@ function brokerKeyProblem(key: string): string | null {
   return `${key} is a topic config, so it has no effect on a broker. ${advice}`
 }
 
-/** Brokers reject unknown topic keys themselves, but do not name the intended one. */
-function topicKeyProblem(key: string): string | null {
-  if (topicConfigs.has(key)) return null
+/**
+ * Returns a message for each key that has no effect on a Trimaran broker. Another implementation or
+ * its plugins may define such a key, so there it deserves only a warning. Do not pass keys to
+ * delete, since an unknown key that is already stored must remain removable.
+ */
+export const brokerKeyProblems = (keys: readonly string[]): string[] =>
+  keys.flatMap(key => brokerKeyProblem(key) ?? [])
+
+/**
+ * Adds the intended key to a broker's rejection of an unknown topic key. Only the broker can decide
+ * which topic keys are valid, because they differ between Kafka releases.
+ */
+export function withTopicKeySuggestion<Status extends { readonly errorMessage?: string | null }>(
+  status: Status,
+): Status {
+  const key = /Unknown topic config name: (.+)$/.exec(status.errorMessage ?? '')?.[1]
+  if (key === undefined) return status
   const normalized = key.trim().toLowerCase()
   const intended =
     topicConfigFor(normalized)?.name ?? findClosestMatch(normalized, topicConfigs.keys())
-  return intended === null ? null : `Unknown topic config "${key}". Did you mean ${intended}?`
-}
-
-/**
- * Returns why these keys cannot be set, or null. Do not pass keys to delete, since an unknown key
- * that is already stored must remain removable.
- */
-export function dynamicKeysProblem(
-  resourceType: 'topic' | 'broker',
-  keys: Iterable<string>,
-): string | null {
-  const problemOf = resourceType === 'topic' ? topicKeyProblem : brokerKeyProblem
-  for (const key of keys) {
-    const problem = problemOf(key)
-    if (problem !== null) return problem
-  }
-  return null
+  // An older broker can reject a key that this release knows.
+  if (intended === null || intended === key) return status
+  return { ...status, errorMessage: `${status.errorMessage}. Did you mean ${intended}?` }
 }
 
 /**

@@ -196,21 +196,24 @@ async function fetchReplicationFactor(
 
 async function previewChanges(context: RequestContext, input: Input<typeof changeFields>) {
   // The config tables are large, and no other route needs them.
-  const [{ builtInDefault, dynamicKeysProblem }, { ignoredKeyWarnings }] = await Promise.all([
-    import('@trimaran/config/dynamic-keys'),
-    import('@trimaran/config/ignored-keys'),
-  ])
+  const [{ brokerKeyProblems, builtInDefault, withTopicKeySuggestion }, { ignoredKeyWarnings }] =
+    await Promise.all([
+      import('@trimaran/config/dynamic-keys'),
+      import('@trimaran/config/ignored-keys'),
+    ])
   const changes = [...input.settings]
   if (changes.length === 0)
     throw new HttpError(400, 'settings is empty, so there is nothing to change.')
   const keysToSet = changes.flatMap(([key, value]) => (value === null ? [] : key))
-  const problem = dynamicKeysProblem(input.of === 'topic' ? 'topic' : 'broker', keysToSet)
-  if (problem !== null) throw new HttpError(400, problem)
+  const keyProblems = input.of === 'node' ? brokerKeyProblems(keysToSet) : []
+  if (keyProblems.length > 0 && (await context.isTrimaran()))
+    throw new HttpError(400, keyProblems.join(' '))
   const resource = toConfigResource(input)
   const source = overrideSourceOf(resource)
   const connection = await connectionFor(context, input)
   const results = await alterConfigs(connection, [resource], changes, { validateOnly: true })
-  await throwOnValidationError(context, permissionsFor('alterConfigs')(input), results)
+  const permissions = permissionsFor('alterConfigs')(input)
+  await throwOnValidationError(context, permissions, results.map(withTopicKeySuggestion))
   const configs = await fetchReadableConfigs(connection, resource)
   const cluster = source === configSources.allBrokers ? await fetchNodeConfigs(context) : null
   const replicas = cluster?.replicas ?? (await fetchReplicationFactor(context, input))
@@ -234,7 +237,7 @@ async function previewChanges(context: RequestContext, input: Input<typeof chang
         `The values on ${formatNodeList(cluster.unresponsive)} could not be read, so the effect there is unknown.`,
       ]
     : []
-  const ignored = input.of === 'node' ? ignoredKeyWarnings(keysToSet) : []
+  const ignored = input.of === 'node' ? [...keyProblems, ...ignoredKeyWarnings(keysToSet)] : []
   const warnings = [
     ...new Set([...losses, ...steps.flatMap(step => step.warnings), ...ignored, ...unread]),
   ]
