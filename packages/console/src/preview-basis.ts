@@ -7,12 +7,23 @@ import { HttpError } from './http-error.ts'
 import { jsonText } from './http-messages.ts'
 import type { Preview } from './route.ts'
 
-export const basisDigest = ({ basis, sentences, warnings = [] }: Preview): string =>
-  hash('sha256', jsonText(basis ? [basis.state] : [sentences, warnings]), 'base64url')
+const digestOf = (value: unknown): string => hash('sha256', jsonText([value]), 'base64url')
+
+/** Items have 60 bits each, so that the digests of 380,000 fit in a request body of 4 MiB. */
+const itemDigestLength = 10
+
+function digestsOf({ basis, sentences, warnings = [] }: Preview): string[] {
+  if (basis === undefined) return [digestOf([sentences, warnings])]
+  if ('state' in basis) return [digestOf(basis.state)]
+  return basis.items.map(item => digestOf(item).slice(0, itemDigestLength))
+}
+
+export const basisDigest = (preview: Preview): string => digestsOf(preview).join('.')
 
 /** Throws unless `current` has the basis of the preview that the user has seen. */
 export function requireSameBasis(current: Preview, previewedDigest: string): void {
-  if (basisDigest(current) === previewedDigest) return
+  const previewed = new Set(previewedDigest.split('.'))
+  if (digestsOf(current).every(digest => previewed.has(digest))) return
   throw new HttpError(
     412,
     `${current.basis?.subject ?? 'The effect of this action'} has changed since the preview, so ` +

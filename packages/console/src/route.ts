@@ -25,6 +25,8 @@ export interface ConsoleSettings {
   readonly bootstrapServers: string
   /** The client properties file for those commands; null if they need neither TLS nor SASL. */
   readonly commandConfig: string | null
+  /** The administrator's properties file, which replaces `commandConfig` for these principals. */
+  readonly adminCommandConfig?: { readonly path: string; readonly principals: readonly string[] }
   /** How the nodes were started, so that suggested fixes use the right command. */
   readonly startedBy: 'cluster up' | 'container' | 'unknown'
   readonly isReadOnly: boolean
@@ -144,9 +146,16 @@ export interface Preview {
   readonly basis?: {
     /** The subject of the rejection message, such as `The assignment`. */
     readonly subject: string
-    /** Any JSON value. Only its digest is sent. */
-    readonly state: unknown
-  }
+  } & (
+    | {
+        /** Any JSON value. Only its digest is sent. */
+        readonly state: unknown
+      }
+    | {
+        /** JSON values that may disappear before the action, but may not change or be added. */
+        readonly items: readonly unknown[]
+      }
+  )
 }
 
 export interface ActionResult {

@@ -41,8 +41,8 @@ const actionBody = shape({
   input: optional(anything, {}),
   preview: flag(),
   confirm: optional(text({ mayBeEmpty: true })),
-  /** A script that has not requested a preview omits it. */
-  basis: optional(text()),
+  /** A script that has not requested a preview omits it. Only the body's size limits it. */
+  basis: optional(text({ bytesMax: Infinity })),
 })
 const credential = optional(text({ bytesMax: 4096, mayBeEmpty: true }))
 const loginBody = shape({ code: credential, user: credential, password: credential })
@@ -261,10 +261,13 @@ export class Router {
     signal: AbortSignal,
   ): RequestContext {
     const scope = () => this.#scopes.pollerScope ?? this.#scopes.forUser(identity)
+    const { settings } = this.#environment
+    const admin = settings.adminCommandConfig
+    const isAdmin = admin?.principals.includes(identity.principal) === true
     return {
       client,
       signal,
-      settings: this.#environment.settings,
+      settings: isAdmin ? { ...settings, commandConfig: admin.path } : settings,
       principal: identity.principal,
       permissionLimit: identity.ceiling,
       builtInRegistry: this.#environment.builtInRegistry?.(identity) ?? null,

@@ -82,7 +82,7 @@ export interface RunNodeOptions {
   readonly localTokenFile?: string
   /** What started this node, so that the console suggests the right commands. */
   readonly startedBy?: ConsoleNode['startedBy']
-  /** The client properties file with which the console's suggested commands connect. */
+  /** The administrator's client properties file, which the console names to super users. */
   readonly commandConfig?: string | undefined
   readonly onStarted?: (node: StartedNode) => void
   /** Called every few seconds while a slow startup or shutdown makes progress. */

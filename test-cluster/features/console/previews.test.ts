@@ -71,6 +71,46 @@ describe('an action', { timeout: 30_000 }, () => {
     expect(await deleteSecond()).toEqual(applied)
   })
 
+  test('deletes records before a future time while more arrive', async () => {
+    await cluster.createTopic({ name: 'clicks' })
+    await fill(client, 'clicks')
+    const input = { topic: 'clicks', beforeMs: Date.now() + 3_600_000 }
+    const { warnings } = await api.preview('delete-records', input)
+    const deleteOld = await openDialog('delete-records', input)
+    await fill(client, 'clicks')
+    expect(await deleteOld()).toEqual({ sentence: 'Deleted up to 20 records of clicks.' })
+    expect(warnings[1]).toContain('are deleted too')
+  })
+
+  test.for([
+    ['all', {}],
+    ['offset', { partitions: [0], beforeOffset: 5 }],
+  ] as const)('deletes no records of a recreated topic (%s)', async ([topic, limit]) => {
+    await cluster.createTopic({ name: topic })
+    await fill(client, topic)
+    const deleteRecords = await openDialog('delete-records', { topic, ...limit })
+    await cluster.deleteTopic(topic)
+    await cluster.createTopic({ name: topic })
+    await fill(client, topic)
+    expect(await deleteRecords()).toEqual(outdated(`The topic ${topic}`))
+  })
+
+  test('resets a group to a past time without skipping new records', async () => {
+    await cluster.createTopic({ name: 'quiet', partitions: 1 })
+    await fill(client, 'quiet', { firstMs: Date.now() - 7_200_000 })
+    await commit(client, 'reports', 'quiet', 4)
+    const inHours = (hours: number) => ({
+      group: 'reports',
+      to: new Date(Date.now() + hours * 3_600_000).toISOString(),
+    })
+    expect((await api.preview('reset-group', inHours(1))).sentences[1]).toContain('skipped too')
+    expect((await api.preview('reset-group', inHours(-1))).sentences).toHaveLength(1)
+    const reset = await openDialog('reset-group', inHours(-1))
+    await fill(client, 'quiet')
+    expect(await reset()).toEqual(applied)
+    expect(cluster.lagOf('reports')).toBe(10)
+  })
+
   test('resets a group to a moving log end, but not from another offset', async () => {
     await cluster.createTopic({ name: 'orders' })
     await fill(client, 'orders')
@@ -119,6 +159,42 @@ describe('during a reassignment', { timeout: 30_000 }, () => {
     expect(await cancel()).toEqual(outdated('The assignment'))
     expect(await (await openDialog('spread-topics', input))()).toEqual(applied)
     await expect.poll(() => replicasOf('single')).toEqual([1])
+  })
+
+  test('a new plan warns if it has fewer replicas than hold the records', async () => {
+    await startSlowMove('shrinking', [1, 2], [3])
+    const moves = [{ topic: 'shrinking', partition: 0, replicas: [2] }]
+    const { warnings } = await api.preview('move-partitions', { moves })
+    await cancelMoves(client, null)
+    expect(warnings).toContain('With one replica, a single disk failure loses the records.')
+  })
+
+  test('cancelling is not blocked by a new topic or by a move that has ended', async () => {
+    await startSlowMove('ended', [1], [2])
+    await startSlowMove('remaining', [1], [2])
+    const cancelAll = await openDialog('cancel-moves', {})
+    await cluster.createTopic({ name: 'unrelated' })
+    await api.run('cancel-moves', { topic: 'ended' })
+    expect(await cancelAll()).toEqual({ sentence: 'Cancelled the reassignment of 1 partition.' })
+  })
+
+  test('cancelling is rejected if it would restore other replicas', async () => {
+    await startSlowMove('reordered', [1, 2], [1, 2, 3])
+    const cancel = await openDialog('cancel-moves', {})
+    // The target stays the same, but the cancellation would now keep only node 1.
+    await cancelMoves(client, null)
+    const move = (replicas: number[]) =>
+      api.run('move-partitions', {
+        moves: [{ topic: 'reordered', partition: 0, replicas }],
+        throttle: 1,
+      })
+    await move([1])
+    await expect.poll(() => replicasOf('reordered')).toEqual([1])
+    await fill(client, 'reordered', { count: 30, valueBytes: 100_000 })
+    await move([1, 2, 3])
+    const outcome = await cancel()
+    await cancelMoves(client, null)
+    expect(outcome).toEqual(outdated('The assignment'))
   })
 
   test('rebalance plans with the replication factor of the target', async () => {
@@ -173,6 +249,17 @@ describe('a change of settings', { timeout: 30_000 }, () => {
     })
     expect(await trimaran(`configs alter broker default --delete ${key}`)).toMatchObject({
       code: 0,
+    })
+  })
+
+  test('suggests a topic key once the broker has rejected one', async () => {
+    await cluster.createTopic({ name: 'typos' })
+    const advice = expect.stringContaining('name: retension.ms. Did you mean retention.ms?')
+    const input = { of: 'topic', name: 'typos', settings: { 'retension.ms': '1' } }
+    expect(await api.preview('change-settings', input)).toEqual({ status: 400, error: advice })
+    expect(await trimaran('configs alter topic typos --set retension.ms=1')).toMatchObject({
+      code: 1,
+      stderr: advice,
     })
   })
 

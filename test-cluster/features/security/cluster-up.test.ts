@@ -48,16 +48,20 @@ test('alice writes, bob only reads, and a client without credentials gets nothin
   expect((await outcomeOf(`topics list -b 127.0.0.1:${port}`)).stderr).toContain('TLS')
 })
 
-test("the console's equivalent command runs as it is shown", async () => {
-  const properties = readFileSync(join(directory, 'secrets/alice.properties'), 'utf8')
+async function consoleCommandFor(user: string): Promise<string> {
+  const properties = readFileSync(join(directory, `secrets/${user}.properties`), 'utf8')
   const password = /password="(.+?)"/.exec(properties)[1]
   const response = await fetch(`http://127.0.0.1:${port + 2000}/api/v1/topics`, {
-    headers: { authorization: `Basic ${btoa(`alice:${password}`)}` },
+    headers: { authorization: `Basic ${btoa(`${user}:${password}`)}` },
   })
-  const { createCommand } = await response.json()
-  expect(createCommand).toContain('--command-config')
-  const line = createCommand.replace('trimaran topics create orders', 'topics list')
+  return (await response.json()).createCommand
+}
+
+test("the console's equivalent command names the administrator's file only to them", async () => {
+  const command = await consoleCommandFor('admin')
+  const line = command.replace('trimaran topics create orders', 'topics list')
   expect(await trimaran(line)).toContain('orders')
+  expect(await consoleCommandFor('alice')).toMatch(/ --command-config client\.properties$/)
 })
 
 test.skipIf(!hasKcat)('the line for kcat works', async () => {

@@ -83,7 +83,9 @@ function followsLogEnd(
   target: ResetTarget,
   { current, offset, isAfterLastRecord }: NewOffset,
 ): boolean {
-  if (target.kind === 'time') return target.timestampMs === latest || isAfterLastRecord
+  // New records are later than a past time, so a reset to such a time does not skip them.
+  if (target.kind === 'time')
+    return target.timestampMs === latest || (isAfterLastRecord && target.timestampMs > Date.now())
   if (target.kind === 'shift') return offset < (current ?? 0) + target.by
   return target.kind === 'offset' && offset < target.offset
 }

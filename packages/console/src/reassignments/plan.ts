@@ -113,7 +113,10 @@ async function replicationFactorWarnings(
   client: ClusterClient,
   changes: readonly Change[],
 ): Promise<string[]> {
-  const reduced = changes.filter(({ factor, to }) => to.length < factor)
+  // During a move to fewer replicas, the original ones still hold the records.
+  const reduced = changes.filter(
+    ({ factor, from, to }) => to.length < Math.max(factor, from.length),
+  )
   if (reduced.length === 0) return []
   const resources = distinctTopics(reduced).map(topicResource)
   const results = await describeConfigs(client, resources, { keys: ['min.insync.replicas'] })

@@ -170,7 +170,7 @@ const cancelAction = action({
   permissions: () => [altersCluster],
   async preview(context, scope) {
     const { topic, partition } = scope
-    const { inProgress, metadata, targets } = await readAssignments(context.client, null)
+    const { inProgress, metadata } = await readAssignments(context.client, null)
     const reassignments = filterByScope(scope, inProgress.values()).toSorted(comparePartitions)
     if (reassignments.length === 0)
       throw new HttpError(409, 'No matching reassignment is in progress.')
@@ -178,11 +178,6 @@ const cancelAction = action({
     const restored = cancellations.map(
       each => `${each.restored.join()} for ${toPartitionName(each)}`,
     )
-    // The metadata omits topics that the user may not describe, but their reassignments are listed.
-    const replicasByName = new Map([
-      ...filterByScope(scope, targets).map(each => [toPartitionName(each), each.replicas] as const),
-      ...reassignments.map(each => [toPartitionName(each), targetReplicas(each)] as const),
-    ])
     const operands = topic === undefined ? [] : [topic]
     return {
       sentences: [
@@ -191,11 +186,15 @@ const cancelAction = action({
         'A reassignment that completes before you confirm is not reverted. The throttle is removed once no reassignment is in progress.',
       ],
       command: equivalentCommand(context, 'reassign', operands, { cancel: true, partition }),
-      // A new reassignment changes a target, whereas a completed one does not. Otherwise a large
-      // plan, whose partitions complete one after another, could never be cancelled.
+      // Completed reassignments may drop out. Otherwise a large plan, whose partitions complete one
+      // after another, could never be cancelled.
       basis: {
         subject: 'The assignment',
-        state: [...replicasByName].map(each => each.join(' ')).toSorted(),
+        items: cancellations.map(each => [
+          toPartitionName(each),
+          targetReplicas(each),
+          each.restored,
+        ]),
       },
       cancellations,
     }

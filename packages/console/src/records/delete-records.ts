@@ -36,10 +36,7 @@ const recordCountText = (ranges: readonly DeletedRange[]): string =>
     'record',
   )}`
 
-async function fetchDeletedRanges(
-  context: RequestContext,
-  input: Input<typeof fields>,
-): Promise<DeletedRange[]> {
+async function planDeletion(context: RequestContext, input: Input<typeof fields>) {
   const { topic, beforeOffset, beforeMs } = input
   const log = await TopicReader.open(context.client, topic)
   const partitions = log.partitions(input.partitions)
@@ -62,7 +59,10 @@ async function fetchDeletedRanges(
       )
     return { partition, from: bounds.start, to }
   })
-  return ranges.filter(({ from, to }) => from < to).sort((a, b) => a.partition - b.partition)
+  return {
+    topicId: log.id,
+    ranges: ranges.filter(({ from, to }) => from < to).sort((a, b) => a.partition - b.partition),
+  }
 }
 
 function commandFor(
@@ -90,7 +90,7 @@ export const deleteRecords = action({
   permissions: ({ topic }) => [['delete', 'topic', topic]],
   async preview(context, input) {
     const { topic } = input
-    const ranges = await fetchDeletedRanges(context, input)
+    const { topicId, ranges } = await planDeletion(context, input)
     if ((await fetchCleanupPolicy(context, topic))?.includes('delete') === false)
       throw new HttpError(
         400,
@@ -108,20 +108,18 @@ export const deleteRecords = action({
       ],
       warnings: [
         'The records cannot be recovered. Groups that have not consumed them will miss them.',
-        ...((input.beforeOffset ?? input.beforeMs) === undefined
-          ? ['Records that arrive before you confirm are deleted too.']
+        ...(input.beforeOffset === undefined
+          ? [
+              input.beforeMs === undefined
+                ? 'Records that arrive before you confirm are deleted too.'
+                : 'Records that arrive before you confirm are deleted too if they are that old.',
+            ]
           : []),
       ],
       command: commandFor(context, input, ranges),
       confirm: topic,
-      basis: {
-        subject: 'The range of records to delete',
-        // The warning covers records that arrive before all records are deleted.
-        state:
-          (input.beforeOffset ?? input.beforeMs) === undefined
-            ? 'all'
-            : ranges.map(({ partition, to }) => [partition, to]),
-      },
+      // The ranges grow on a busy topic, which the warning covers.
+      basis: { subject: `The topic ${topic}`, state: [topicId, input] },
       cuts: ranges,
     }
   },

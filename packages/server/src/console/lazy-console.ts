@@ -13,7 +13,7 @@ export interface ConsoleNode {
   /** The console access key, which signs login links; null if the console has none. */
   readonly key: string | null
   readonly startedBy: ConsoleSettings['startedBy']
-  /** The client properties file of a secured cluster, if its path is known. */
+  /** The administrator's client properties file, if its path is known. */
   readonly commandConfig?: string | undefined
   readonly logEvent: LogEvent
   /** How long the console's worker may be idle before it is stopped. The default is 15 minutes. */

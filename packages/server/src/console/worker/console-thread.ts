@@ -12,6 +12,7 @@ import { errorResponse, type HttpRequest, type HttpResponse } from '@trimaran/co
 import { HttpAdapter } from '@trimaran/console/http-adapter'
 import { type SessionStore, newSessionStore } from '@trimaran/console/environment'
 import { schemasTopicOf } from '@trimaran/config/registry-listener'
+import { parseAuthorizerSettings } from '@trimaran/metadata'
 import { SupervisedWorker, workerFailureFields } from '@trimaran/runtime/threads/supervised-worker'
 import type { ConsoleNode } from '../lazy-console.ts'
 import { anyBroker, formatAddress, serveConnection } from '../../in-process/connections.ts'
@@ -32,8 +33,12 @@ const heapMbMax = 256
 const budgetOf = ({ memory }: ConsoleNode['config']): number =>
   memory.limitBytes === Infinity ? Infinity : memory.workerBytes.console
 
+const superUsersOf = ({ properties }: ConsoleNode['config']): string[] => [
+  ...(parseAuthorizerSettings(properties)?.superUsers ?? []),
+]
+
 function createWorkerData(
-  { config, consoleConfig, host, key, startedBy, commandConfig = 'client.properties' }: ConsoleNode,
+  { config, consoleConfig, host, key, startedBy, commandConfig }: ConsoleNode,
   sessions: SessionStore,
 ): WorkerData {
   const {
@@ -53,7 +58,10 @@ function createWorkerData(
     settings: {
       nodeId: config.nodeId,
       bootstrapServers: formatAddress(commandLineAddress),
-      commandConfig: securityProtocol === 'PLAINTEXT' ? null : commandConfig,
+      commandConfig: securityProtocol === 'PLAINTEXT' ? null : 'client.properties',
+      ...(commandConfig !== undefined && {
+        adminCommandConfig: { path: commandConfig, principals: superUsersOf(config) },
+      }),
       startedBy,
       isReadOnly,
       isAlwaysOn,
