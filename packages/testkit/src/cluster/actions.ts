@@ -2,7 +2,7 @@
 import type { NodeId } from '@trimaran/common'
 import { requireSuccess } from './admin.ts'
 import { badConfig } from '../support/arguments.ts'
-import { removeMembers } from './remove-members.ts'
+import { removeMembers } from '../evictions.lazy.ts'
 import type { Internals } from './internals.ts'
 import type { EvictOptions } from './fault-api.ts'
 

@@ -8,7 +8,8 @@ import { requireSuccess } from './admin.ts'
 import { committedLag, mayHaveConsumed, shareGroupLag } from './lag.ts'
 import type { NodeHandles } from './node-handles.ts'
 import type { Waits } from './waits.ts'
-import { isShareGroup, removeMembers } from './remove-members.ts'
+import { isShareGroup } from './group-type.ts'
+import { removeMembers } from '../evictions.lazy.ts'
 import type { Offsets } from './requests/failed-commits.ts'
 
 /** Inspects and deletes groups of all types through their coordinators. */

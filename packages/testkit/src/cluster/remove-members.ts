@@ -1,8 +1,6 @@
 import { type GroupCoordinator, ShareGroups, streamsHeartbeat } from '@trimaran/coordinator'
 import { realClock } from '../support/real-clock.ts'
-
-export const isShareGroup = (coordinator: GroupCoordinator | null, groupId: string): boolean =>
-  coordinator?.summaryOf(groupId)?.type === 'share'
+import { isShareGroup } from './group-type.ts'
 
 const streamsLeave = {
   memberEpoch: -1,
