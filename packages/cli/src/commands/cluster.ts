@@ -292,7 +292,8 @@ function printStartupSummary(
   }
   if (state.isSecured === true) printCredentials(options.dir, `127.0.0.1:${port}`)
   printLine()
-  printLine(`  npx trimaran topics create orders --partitions 6 --replication-factor 3${server}`)
+  const replicas = `--replication-factor ${Math.min(3, state.nodes.length)}`
+  printLine(`  npx trimaran topics create orders --partitions 6 ${replicas}${server}`)
   printLine(`  npx trimaran cluster status --watch${dir}`)
   printLine(`  npx trimaran cluster kill --leader-of orders${dir}`)
   printLine(`  npx trimaran chaos run${dir}`)
