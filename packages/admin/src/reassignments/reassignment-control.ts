@@ -59,7 +59,7 @@ export async function startReassignments(
 }
 
 /** Cancels reassignments. One that has already completed is not an error and has no outcome. */
-export async function cancelReassignments(
+async function cancelReassignments(
   client: ClusterClient,
   partitions: readonly AssignedPartition[],
 ): Promise<PartitionOutcome[]> {
