@@ -1,8 +1,8 @@
-import type { EventEmitter } from 'node:events'
 import { Readable } from 'node:stream'
 import { vi } from 'vitest'
 import { run } from '../../../packages/cli/src/program.ts'
 import type { Outcome } from './local-cli.ts'
+import { watchStopListeners } from './stop-listeners.ts'
 
 /**
  * Runs a command in this process, which is faster than spawning one. Only one may run at a time.
@@ -21,11 +21,7 @@ export async function command(
   )
   const stdin = Readable.from([Buffer.from(input)]) as never
   const stdinSpy = vi.spyOn(process, 'stdin', 'get').mockReturnValue(stdin)
-  const forget = [
-    newListeners(process, 'SIGINT'),
-    newListeners(process, 'SIGTERM'),
-    newListeners(process.stdout, 'error'),
-  ]
+  using _ = watchStopListeners()
   try {
     const code = await run([
       'node',
@@ -36,7 +32,6 @@ export async function command(
     return { code, bytes, stdout: String(bytes), stderr: String(Buffer.concat(chunks.stderr)) }
   } finally {
     for (const spy of [...spies, stdinSpy]) spy.mockRestore()
-    for (const each of forget) each()
     process.exitCode = undefined
   }
 }
@@ -49,12 +44,3 @@ export const commandFor =
     vi.stubEnv('TRIMARAN_BOOTSTRAP_SERVER', bootstrapServers)
     return command(line, input).finally(() => vi.stubEnv('TRIMARAN_BOOTSTRAP_SERVER', previous))
   }
-
-/** Returns a function that removes the listeners which have been added since. */
-function newListeners(emitter: EventEmitter, event: string): () => void {
-  const before = emitter.listeners(event)
-  return () => {
-    for (const each of emitter.listeners(event))
-      if (!before.includes(each)) emitter.off(event, each as () => void)
-  }
-}

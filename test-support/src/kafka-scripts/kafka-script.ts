@@ -2,6 +2,7 @@ import { vi } from 'vitest'
 import { Producer, type ClusterClient } from '@trimaran/client'
 import { runScript } from '../../../packages/kafka-scripts/src/run.ts'
 import type { Outcome } from '../cli/local-cli.ts'
+import { watchStopListeners } from '../cli/stop-listeners.ts'
 
 /**
  * Runs one of Kafka's scripts within this process, which is quicker than a new one. Only one may
@@ -16,6 +17,7 @@ export async function kafkaScript(name: string, args: readonly string[]): Promis
       return true
     }),
   )
+  using _ = watchStopListeners()
   try {
     const code = await runScript(name, args)
     return { code, ...texts }
