@@ -71,7 +71,8 @@ async function setUp(targetUsers = {}) {
   const differences = async () =>
     (await recordedStatus(context)).differences?.map(({ kind, name }) => `${kind} ${name}`)
   const expectDifferences = expected => expect.poll(differences, patiently).toEqual(expected)
-  const mirrored = async () => (await describeMirrors(to.admin)).map(each => each.name)
+  const mirrored = async () =>
+    (await describeMirrors(to.admin)).flatMap(each => (each.state === 'mirroring' ? each.name : []))
   return { from, to, events, start, expectDifferences, mirrored }
 }
 
@@ -108,6 +109,7 @@ test('a topic that cannot be copied is in every report, and a failover needs its
   start()
   await from.cluster.createTopic({ name: 'shop.later', partitions: 1 })
   await expect.poll(mirrored, patiently).toContain('shop.later')
+  await expectDifferences(['topic unreadable'])
   await from.cluster.stop()
 
   const failover = 'mirror promote --source-lost'

@@ -36,6 +36,8 @@ export const reviewedAdvice: Readonly<Record<string, readonly string[]>> = {
     'use SSL or SASL_SSL on the controller listener',
     'restrict the inter-broker listener to the controller CA, or use node.link.secret',
     'so ACLs have no effect. Set authorizer.class.name.',
+    'has no authorizer. Set authorizer.class.name on its nodes.',
+    "Set authorizer.class.name there, or pass --exclude 'acl:*' to trimaran mirror run.",
   ],
   'It replaces a restriction before it removes it.': [
     'ACLs with KAFKA_* variables, and only then remove the redpanda command, variables and files',
