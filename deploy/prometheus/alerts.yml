@@ -167,9 +167,12 @@ groups:
           description: >-
             A failover would leave it behind. "trimaran mirror status" shows the cause and the fix.
       - alert: TrimaranMirrorInventoryStale
+        # The condition excludes a copier that was meant to exit once it had caught up.
         expr: >-
           min by (job, namespace, kind)
           (last_over_time(trimaran_mirror_inventory_age_seconds[2m])) > 600
+          and on (job, namespace)
+          max_over_time(trimaran_health_condition{rule="mirrorIncomplete"}[2m]) == 1
         for: 3m
         labels:
           severity: warning

@@ -84,6 +84,8 @@ tests:
         values: 5x9 5+60x20
       - series: trimaran_mirror_inventory_age_seconds{job="a", kind="topic"}
         values: 5x30
+      - series: trimaran_health_condition{job="a", rule="mirrorIncomplete"}
+        values: 0x19 1x10
     alert_rule_test:
       - { eval_time: 22m, alertname: TrimaranMirrorInventoryStale, exp_alerts: [] }
       - eval_time: 24m

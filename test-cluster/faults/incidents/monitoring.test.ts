@@ -29,13 +29,14 @@ async function httpOf(cluster, nodeId = 1): Promise<string> {
 const scrapeOf = async (cluster, nodeId = 1): Promise<string> =>
   (await fetch(`${await httpOf(cluster, nodeId)}/metrics`)).text()
 
-/** Starts a cluster that has mirrored two records, and has no running copier. */
+/** Starts a cluster that has mirrored two records, lacks a quota, and has no running copier. */
 async function startMirrorTarget(nodes: number) {
   const [source, target] = await Promise.all(
     [1, nodes].map(count => start({ nodes: count, registry: true })),
   )
   await source.createTopic({ name: 'orders', partitions: 1 })
   await command(`produce orders -b ${source.bootstrapServers}`, 'a\nb\n')
+  await command(`quotas set --user app producer_byte_rate=1000 -b ${source.bootstrapServers}`)
   const line = `mirror run --until-caught-up --source ${source.bootstrapServers}`
   const registries = `--source-registry ${source.registryUrl} --registry ${target.registryUrl}`
   expect((await command(`${line} ${registries} -b ${target.bootstrapServers}`)).code).toBe(0)
