@@ -60,9 +60,9 @@ test('a bare number and the limits are in the unit of the field', () => {
   )
 })
 
-test('an integer keeps its value, with or without thousands separators', () => {
+test('an integer keeps its value, with or without thousands separators', async () => {
   const units = fc.constantFrom<Unit>('count', 'bytes', 'bytes/s', 'ms', 'seconds')
-  fc.assert(
+  await fc.assert(
     fc.property(fc.maxSafeInteger(), units, (value, unit) => {
       expect(parse(String(value), unit)).toEqual({ value })
       expect(parse(value.toLocaleString('en'), unit)).toEqual({ value })
@@ -71,9 +71,9 @@ test('an integer keeps its value, with or without thousands separators', () => {
   )
 })
 
-test('a size with decimals is exact in any letter case', () => {
+test('a size with decimals is exact in any letter case', async () => {
   const prefixes = fc.constantFrom(['kB', 1], ['MB', 1e3], ['gb', 1e6], ['T', 1e9])
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(999_999), prefixes, fc.constantFrom('', ' '), (milli, [unit, size], gap) => {
       const text = `${(milli / 1000).toFixed(3)}${gap}${unit}`
       expect(parse(text, 'bytes')).toEqual({ value: milli * size })
@@ -82,8 +82,8 @@ test('a size with decimals is exact in any letter case', () => {
   )
 })
 
-test('a duration that the console shows is read back', () => {
-  fc.assert(
+test('a duration that the console shows is read back', async () => {
+  await fc.assert(
     fc.property(fc.nat(48 * 60 - 1), minutes => {
       expect(parse(formatDuration(minutes * 60_000), 'minutes')).toEqual({ value: minutes })
     }),
@@ -91,7 +91,7 @@ test('a duration that the console shows is read back', () => {
   )
 })
 
-test('any text gives a safe integer or a problem that names the label', () => {
+test('any text gives a safe integer or a problem that names the label', async () => {
   const pieces = fc.constantFrom(
     '0',
     '1',
@@ -109,7 +109,7 @@ test('any text gives a safe integer or a problem that names the label', () => {
     '/s',
   )
   const units = fc.constantFrom<Unit>('id', 'count', 'per second', 'bytes', 'bytes/s', 'hours')
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(pieces, { maxLength: 6 }), units, (parts, unit) => {
       const { value, problem } = parse(parts.join(''), unit)
       expect(Number.isSafeInteger(value) || problem?.startsWith('Limit')).toBe(true)
