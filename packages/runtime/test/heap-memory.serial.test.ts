@@ -209,7 +209,10 @@ test(
   `
     const usual = Number(await printedBy(count))
     const callsWith = async limitMiB => {
-      const budgets = { limitBytes: limitMiB << 20, workerBytes: { registry: 0, objectStore: 0 } }
+      const budgets = {
+        limitBytes: limitMiB << 20,
+        workerBytes: { registry: 0, proxy: 0, objectStore: 0 },
+      }
       return Number(await printedBy(`memory.optimizeEarly(${JSON.stringify(budgets)})\n${count}`))
     }
     expect(await callsWith(512)).toBeLessThan(usual / 2)
