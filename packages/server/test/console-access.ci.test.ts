@@ -162,7 +162,8 @@ test('an unresponsive peer holds at most 256 console requests or 16 MiB, and doe
     relay: (to: number) => (to === 3 ? Promise.resolve(response) : noResponse.promise),
   }
   const inner = new InProcessRequests(null, null)
-  const relay = (to: number, length = 1) => inner.relay(peers, to, { frame: new Uint8Array(length) })
+  const relay = (to: number, length = 1) =>
+    inner.relay(peers, to, { frame: new Uint8Array(length) })
   const waiting = [...Array.from({ length: 256 }, () => relay(2)), relay(4, 16 << 20)]
   expect((await relay(2)).closeReason).toBe('node 2 has not responded to the last 256 requests')
   expect((await relay(4)).closeReason).toMatch(/^node 4 has not responded/)
