@@ -1,7 +1,7 @@
 /**
  * Idempotent producers for callers that serve many users in short requests, such as the REST proxy
  * and the console. The pool keeps what a long-lived producer would keep: its producer ID, and the
- * broker's throttle. It has no connections or credentials, so each request is authorized anew.
+ * broker's throttle. It has no connections or credentials, so each request is authorized again.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { apis } from '@trimaran/protocol'
