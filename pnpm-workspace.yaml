@@ -8,14 +8,14 @@ packages:
 # One version of every dependency. The root manifest repeats those needed to build the package,
 # because npm does not support catalogs.
 catalog:
-  '@aws-sdk/client-s3': 3.1203.0
+  '@aws-sdk/client-s3': 3.1204.0
   '@axe-core/playwright': 4.14.1
   '@bufbuild/protobuf': 2.17.0
   '@grpc/grpc-js': 1.14.7
   '@jridgewell/sourcemap-codec': 1.6.0
   '@kafkajs/confluent-schema-registry': 4.1.0
-  '@koromix/koffi-linux-arm64': 3.5.1
-  '@koromix/koffi-linux-x64': 3.5.1
+  '@koromix/koffi-linux-arm64': 3.6.0
+  '@koromix/koffi-linux-x64': 3.6.0
   # 1.10.8 computes CRC-32C at 3.3 GB/s instead of 14 GB/s, which the codec micro-benchmark detects.
   '@node-rs/crc32': 1.10.7
   '@platformatic/kafka': 2.20.0
@@ -26,7 +26,7 @@ catalog:
   '@types/node-forge': 1.3.14
   '@valibot/to-json-schema': 1.8.1
   '@vitest/coverage-v8': 5.1.2
-  agent-base: 9.0.1
+  agent-base: 9.0.2
   avsc: 5.7.9
   commander: 15.1.0
   cross-spawn: 8.0.0
@@ -36,8 +36,8 @@ catalog:
   diff: 10.0.1
   fast-check: 5.0.1
   fastest-levenshtein: 1.0.16
-  http-proxy-agent: 9.1.1
-  https-proxy-agent: 9.1.2
+  http-proxy-agent: 9.1.2
+  https-proxy-agent: 9.1.3
   ignore: 7.0.21
   jks-js: 1.1.7
   jose: 6.3.3
@@ -53,7 +53,7 @@ catalog:
   oxlint-tsgolint: 7.1.2003
   pino: 10.4.0
   playwright-core: 1.66.1
-  preact: 11.3.0
+  preact: 11.3.1
   properties-file: 5.0.8
   protobufjs: 8.8.1
   re2js: 2.14.0
