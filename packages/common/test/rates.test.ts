@@ -84,3 +84,15 @@ test("quantiles are a summary under Kafka's name, and buckets are a family of th
     ['histogram', ...['bucket', 'sum', 'count'].map(part => `${name}_distribution_${part}`)],
   ])
 })
+
+test('the events before the first sample are not divided by the duration of that sample', () => {
+  const registry = new MetricsRegistry()
+  const name = bean('kafka.server', 'X', 'ThingsPerSec')
+  registry.counter(name).add(50)
+  let nowMs = 0
+  const monotonicMs = (): number => (nowMs += 0.001)
+  runToCompletion(registry.sampleInSteps(monotonicMs))
+  nowMs = 5_000
+  runToCompletion(registry.sampleInSteps(monotonicMs))
+  expect(registry.meterOf(name)?.fifteenMinuteRate).toBeCloseTo(10)
+})

@@ -91,12 +91,13 @@ export class MetricsRegistry {
    * this every few seconds, so that counting itself stays cheap.
    */
   *sampleInSteps(monotonicMs: () => number): Steps {
-    const sinceMs = this.#sampledAtMs ?? monotonicMs()
+    const sinceMs = this.#sampledAtMs
     this.#sampledAtMs = monotonicMs()
     for (const { kind, series } of this.#families.values()) {
       if (kind === 'gauge') continue
       const nowMs = monotonicMs()
-      yield* scanInSteps(series.values(), each => sampleSeries(each, sinceMs, nowMs))
+      // The first sample covers no time, so its events count toward the second.
+      yield* scanInSteps(series.values(), each => sampleSeries(each, sinceMs ?? nowMs, nowMs))
     }
   }
 
