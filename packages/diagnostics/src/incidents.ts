@@ -152,7 +152,9 @@ function buildIncident(
     steps.push({
       ...step,
       detail:
-        [step.detail ?? [], completionText(events) ?? [], note ?? []].flat().join(', ') || null,
+        [step.detail, completionText(events), commitDelayText(step.event), note]
+          .flatMap(text => text ?? [])
+          .join(', ') || null,
       omitted,
     })
     const rows = groupIntoRows(
@@ -178,6 +180,9 @@ function buildIncident(
     steps,
   }
 }
+
+const commitDelayText = ({ commitDelayMs }: HistoryEvent): string | null =>
+  commitDelayMs === undefined ? null : `committed ${formatDuration(commitDelayMs)} later`
 
 /** A row has the time of its first event, but a node may rejoin its other ISRs much later. */
 function completionText(events: readonly HistoryEvent[]): string | null {

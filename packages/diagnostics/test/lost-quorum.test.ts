@@ -126,3 +126,50 @@ test.each(['clean', 'unclean'])(
     ])
   },
 )
+
+test.for([
+  ['counts the time until the next quorum leader', 'uncommitted', 48_000, true],
+  ['is unchanged if the failover was committed before', 'committed', 50, false],
+  ['is unchanged if the resignation does not record an offset', 'unknown', 50, false],
+])('the time without a partition leader %s', ([, state, pauseMs, isLate]) => {
+  const emit = journal()
+  const failover = fencing(emit, 3, 0).map(event =>
+    event.kind === 'partition.leader' ? { ...event, cost: { pauseMs: 50 } } : event,
+  )
+  const committedOffset = { uncommitted: 1, committed: failover.length + 1 }[state]
+  const resignation = { epoch: 1, reason: 'noMajority', silent: [2, 3], committedOffset }
+  const reelection = { leader: 1, epoch: 2, former: 1, reason: 'noMajority', votes: [1, 3] }
+  const steps = buildIncidents([
+    ...failover,
+    emit(1, 3 * second, 'controller.resigned', 1, resignation),
+    emit('m', 48 * second, 'quorum.leader', 1, reelection),
+  ]).flatMap(incident => incident.steps)
+  const stepOf = kind => steps.find(({ event }) => event.kind === kind)
+  expect(stepOf('partition.leader').event.cost).toEqual({ pauseMs })
+  for (const kind of ['broker.fenced', 'isr.shrunk'])
+    expect(stepOf(kind).detail?.includes('committed 48 s later') ?? false).toBe(isLate)
+})
+
+test('a resignation that a clock step puts into the next epoch delays nothing', () => {
+  const emit = journal()
+  const reelection = { leader: 1, former: 1, reason: 'noMajority', votes: [1, 3] }
+  const resignation = { epoch: 1, reason: 'noMajority', silent: [2, 3], committedOffset: 1 }
+  const { events } = new EventHistory([
+    emit('m', 0, 'quorum.leader', 1, { ...reelection, epoch: 2 }),
+    ...fencing(emit, 2, second),
+    emit(1, 2 * second, 'controller.resigned', 1, resignation),
+    emit('m', hour, 'quorum.leader', 1, { ...reelection, epoch: 3 }),
+  ])
+  expect(events.filter(event => event.commitDelayMs !== undefined)).toEqual([])
+})
+
+test("the changes of a new controller are not delayed by its predecessor's resignation", () => {
+  const emit = journal()
+  const resignation = { epoch: 1, reason: 'noMajority', silent: [1, 2], committedOffset: 1 }
+  const { events } = new EventHistory([
+    ...fencing(emit, 3, 0),
+    emit(3, second, 'controller.resigned', 3, resignation),
+    emit('m', hour, 'quorum.leader', 2, { ...election, leader: 2, epoch: 3 }),
+  ])
+  expect(events.filter(event => event.commitDelayMs !== undefined)).toEqual([])
+})

@@ -438,6 +438,17 @@ describe('the verdict', () => {
     ]).toEqual(['fragile', 'well'])
   })
 
+  test.each([
+    [[3], [1], /reassigned from node 1 to node 3\.?$/],
+    [[1, 3], [1, 2], /reassigned among nodes 1, 2 and 3\.?$/],
+  ])(
+    'a reassignment that adds %j and removes %j names each node once',
+    (adding, removing, text) => {
+      const move = journal()('m', 0, 'reassign.started', of('orders'), { adding, removing })
+      expect(describeEvent(move).sentence).toMatch(text)
+    },
+  )
+
   test('a loss is the verdict for an hour, and hides an outage only while it is fresh', () => {
     const loss = journal()('m', 0, 'records.lost', of('orders'), { reason: 'uncleanElection' })
     const ruleAt = (nowMs, hasLeader) =>

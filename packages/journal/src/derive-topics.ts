@@ -6,8 +6,10 @@ import {
   type ConfigRecord,
   controllerStatePrefix,
   deletionKey,
+  hasDefaultMinIsr,
   type Image,
   type MetadataRecord,
+  minIsrKey,
   type RecordCause,
   partitionPath,
   type PartitionRecord,
@@ -127,7 +129,10 @@ export class TopicChanges {
     before: Image,
   ): void {
     const resourceKey = configKey(resourceType, name)
-    const from = before.configs.get(resourceKey)?.get(key) ?? null
+    const configs = before.configs.get(resourceKey)
+    const stored = configs?.get(key) ?? null
+    // The default depends on the replication factor, although it is stored as 1.
+    const from = key === minIsrKey && hasDefaultMinIsr(configs) ? null : stored
     if (from === value || key.startsWith(controllerStatePrefix)) return
     const def = configDefOf(resourceType, key)
     const isSecret = def?.sensitive !== false

@@ -98,7 +98,13 @@ function resignationFacts(q: Quorum, leaderRole: Leader): Resignation {
       : q.isVoter
         ? 'noMajority'
         : 'removed'
-  return { epoch: leaderRole.epoch, reason, silent: q.peers.filter(isUnresponsive) }
+  const { committedOffset } = q
+  return {
+    epoch: leaderRole.epoch,
+    reason,
+    silent: q.peers.filter(isUnresponsive),
+    committedOffset,
+  }
 }
 
 /**

@@ -45,11 +45,15 @@ test('a leader whose link breaks is lost from that moment', () => {
 test('a partitioned leader is unresponsive to the others, and resigns for lack of a majority', () => {
   const { lab, unreported, resignations } = watched()
   lab.passes = ({ from, to }) => from !== 1 && to !== 1
+  const committedOffset = lab.state(1).log.endOffset
+  lab.propose(1, 'uncommitted')
   lab.run(3 * fetchTimeoutMs)
   const [{ election }] = unreported()
   expect(election).toMatchObject({ former: 1, reason: 'silent' })
   expect(election.wonAtMs - election.lostAtMs).toBeGreaterThanOrEqual(fetchTimeoutMs)
-  expect(resignations).toEqual([{ epoch: 1, reason: 'noMajority', silent: [2, 3] }])
+  expect(resignations).toEqual([
+    { epoch: 1, reason: 'noMajority', silent: [2, 3], committedOffset },
+  ])
 })
 
 test('a leader that shuts down has resigned, and one that removes itself was removed', () => {

@@ -364,11 +364,13 @@ export interface ReplicatedFacts {
 export interface QuorumFacts {
   /**
    * This node resigned as quorum leader. `silent` lists the voters that had not fetched recently.
+   * The metadata log entries from `committedOffset` on were not committed yet.
    */
   'controller.resigned': {
     readonly epoch: QuorumEpoch
     readonly reason: 'stopping' | 'removed' | 'noMajority' | 'deposed'
     readonly silent: readonly NodeId[]
+    readonly committedOffset?: number
   }
   /** This node truncated uncommitted entries from its metadata log. */
   'quorum.truncated': { readonly leader: NodeId; readonly from: number; readonly to: number }

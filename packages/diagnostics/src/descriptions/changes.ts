@@ -132,10 +132,15 @@ export const changeDescribers: Describers<
   'mirror.changed': describeMirrorChange,
   'reassign.started': event => {
     const { adding, removing } = event.facts
-    const direction = [
-      ...(removing.length === 0 ? [] : [` from ${formatNodeList(removing)}`]),
-      ...(adding.length === 0 ? [] : [` to ${formatNodeList(adding)}`]),
-    ]
+    // The lists cover several partitions, so a node can both gain and lose replicas.
+    const nodes = [...new Set([...removing, ...adding])].toSorted((a, b) => a - b)
+    const direction =
+      nodes.length < removing.length + adding.length
+        ? [` among ${formatNodeList(nodes)}`]
+        : [
+            ...(removing.length === 0 ? [] : [` from ${formatNodeList(removing)}`]),
+            ...(adding.length === 0 ? [] : [` to ${formatNodeList(adding)}`]),
+          ]
     return {
       sentence: `${partitionsWithVerb(event.about.topics, 'is', 'are')} being reassigned${direction.join('')}`,
       detail: requesterText(event),

@@ -148,16 +148,20 @@ export function failureRiskText({
     : `${partitionsWithVerb(atMinIsr, 'is', 'are')} at the minimum ISR size and cannot lose another replica.`
 }
 
+/** True if there are several replicas and several racks, but one rack has all the replicas. */
+export function isInOneRack(replicas: readonly NodeId[], racks: ReadonlyMap<NodeId, string>) {
+  const used = new Set(replicas.map(id => racks.get(id)))
+  if (replicas.length < 2 || used.size > 1 || used.has(undefined)) return false
+  return racks.values().some(rack => !used.has(rack))
+}
+
 /** Names the replicated partitions that the failure of a single rack would take offline. */
 export function rackRiskText({ snapshot }: ClusterState): string | null {
   const racks = new Map(
     snapshot?.nodes.flatMap(({ id, rack }) => (rack === null ? [] : [[id, rack]])),
   )
   if (snapshot === null || new Set(racks.values()).size < 2) return null
-  const singleRack = partitionsWhere(snapshot, ({ replicas }) => {
-    const used = new Set(replicas.map(id => racks.get(id)))
-    return replicas.length > 1 && used.size === 1 && !used.has(undefined)
-  })
+  const singleRack = partitionsWhere(snapshot, ({ replicas }) => isInOneRack(replicas, racks))
   return singleRack.length === 0
     ? null
     : `${partitionsWithVerb(singleRack, 'has', 'have')} all replicas in one rack.`

@@ -16,6 +16,7 @@ import {
   type HistoryEvent,
 } from './node-outages.ts'
 import { CauseInference } from './causes.ts'
+import { findCommitDelays, withCommitDelay } from './commit-delays.ts'
 import { Conditions } from './conditions.ts'
 import { diskOf } from '../disk-names.ts'
 import { causesFirst, mergeJournals } from './merge.ts'
@@ -70,7 +71,9 @@ export class EventHistory {
     )
     yield
     const replacedBy = new Map([...redundantEvents(ordered), ...outageDetection.replacedBy])
-    const events = withNodeOutages(ordered, outages, replacedBy).flatMap(each => {
+    const commitDelaysMs = findCommitDelays(ordered)
+    const events = withNodeOutages(ordered, outages, replacedBy).flatMap(event => {
+      const each = withCommitDelay(event, commitDelaysMs.get(event.id))
       const downtimeMs = downtimesMs.get(each.id)
       return clipToTime(downtimeMs === undefined ? each : { ...each, downtimeMs }, untilMs)
     })

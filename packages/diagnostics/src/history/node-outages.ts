@@ -57,6 +57,8 @@ export type HistoryEvent = (ClusterEvent | NodeOutage) & {
   readonly isUnacknowledged?: true
   /** Set on a `broker.unfenced` event: the time since the observed start of its outage. */
   readonly downtimeMs?: number
+  /** Set on a change that was committed only after the next quorum election, this much later. */
+  readonly commitDelayMs?: number
   /** Set if a filter removed partitions from the event. Its facts still cover all of them. */
   readonly isNarrowed?: true
 }
