@@ -1,4 +1,4 @@
-import { spawn } from 'node:child_process'
+import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdirSync, mkdtempSync, realpathSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -9,7 +9,7 @@ import { expect, onTestFinished, test, vi } from 'vitest'
 import { formatTextLogLine } from '../../runtime/src/log-text.ts'
 import { parseProgressLine } from '../src/containers/container-log.ts'
 import { stopNodes } from '../src/processes/processes.ts'
-import { openProgressFile } from '../src/processes/progress-file.ts'
+import { openProgressFile, readProgress } from '../src/processes/progress-file.ts'
 import { waitUntilReady } from '../src/processes/startup.ts'
 import { nodeDirectory, writePid } from '../src/processes/state.ts'
 
@@ -63,6 +63,24 @@ test('the wait for a starting node fails only when its progress ends', async () 
   expect(await progressThenHang('starting', waitUntilReady(directory, { nodes }))).toContain(
     'node 1 is running, but made no progress for 30 s',
   )
+})
+
+test.for([
+  ['slowly reports progress', 1000, expect.objectContaining({ phase: 'starting' })],
+  ['quickly stays quiet', 0, null],
+])('a node that compiles its sources %s', { timeout: 120_000 }, ([, stepMs, progress]) => {
+  const path = mkdtempSync(join(tmpdir(), 'trimaran-progress-'))
+  onTestFinished(() => rmSync(path, { recursive: true }))
+  const clock = `let now = 0; performance.now = () => (now += ${stepMs})`
+  const program = join(import.meta.dirname, '../src/processes/node-process.ts')
+  // Without its configuration file, the node exits as soon as it has loaded its modules.
+  const { stderr } = spawnSync(
+    process.execPath,
+    ['--import', `data:text/javascript,${clock}`, program, join(path, 'server.properties')],
+    { encoding: 'utf8' },
+  )
+  expect(stderr).toContain('cannot read the configuration file')
+  expect(readProgress(path)).toEqual(progress)
 })
 
 test("a container's progress is read from either log format", () => {

@@ -15,7 +15,8 @@ const main = join(import.meta.dirname, '../../../packages/cli/src/main.ts')
 
 test(
   'the process of a leader is killed while kafkajs writes, and nothing is lost',
-  { timeout: 90_000 },
+  // In a fresh clone, each node first compiles the sources, which a busy machine does in a minute.
+  { timeout: 180_000 },
   async () => {
     const cluster = await CliCluster.up({ port: await allocatePorts(), main })
     onTestFinished(() => cluster.destroy())

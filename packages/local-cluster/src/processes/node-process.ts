@@ -8,6 +8,22 @@ import { dirname, join, resolve } from 'node:path'
 
 // Bun and Deno each lack one of these functions, so a named import would fail.
 module.enableCompileCache?.()
+const { openProgressFile } = await import('./progress-file.ts')
+const nodePath = dirname(process.argv[2] ?? '')
+const onProgress = openProgressFile(nodePath)
+
+/**
+ * With an empty compile cache, the sources take seconds of CPU time to load. On a busy machine, the
+ * waiting command would take that for a hang. A running node imports modules too, but is quiet.
+ */
+const loadReportIntervalMs = 10_000
+let nextLoadReportMs = performance.now() + loadReportIntervalMs
+function reportLoading(): void {
+  if (performance.now() < nextLoadReportMs) return
+  nextLoadReportMs = performance.now() + loadReportIntervalMs
+  onProgress('starting', 'compiling the sources')
+}
+
 // Speeds up startup by skipping most module resolution: relative imports name the exact file, and
 // workspace packages resolve identically from every file. Parent URLs are already real paths, so
 // module URLs are unchanged. The built package has few modules and does not need this hook.
@@ -15,6 +31,7 @@ const workspaceResolutions = new Map<string, ResolveFnOutput>()
 if (import.meta.filename.endsWith('.ts')) {
   module.registerHooks?.({
     resolve(specifier, context, next) {
+      reportLoading()
       if (specifier.startsWith('.') && specifier.endsWith('.ts')) {
         const url = new URL(specifier, context.parentURL).href
         return { url, format: 'module-typescript', shortCircuit: true }
@@ -31,8 +48,7 @@ if (import.meta.filename.endsWith('.ts')) {
 const { acceptStopRequests } = await import('@trimaran/runtime/platform/process-control')
 const { runNode } = await import('@trimaran/server/run-node')
 const { hungStopTimeoutMs } = await import('@trimaran/common/tool')
-const { openProgressFile } = await import('./progress-file.ts')
-const nodePath = dirname(process.argv[2] ?? '')
+nextLoadReportMs = Infinity
 const clientProperties = resolve(nodePath, '..', 'client.properties')
 
 /**
@@ -56,7 +72,7 @@ try {
     commandConfig: existsSync(clientProperties) ? clientProperties : undefined,
     localTokenFile: join(nodePath, '.authorization'),
     isClusterStopping,
-    onProgress: openProgressFile(nodePath),
+    onProgress,
     outputFile: join(nodePath, 'node.log'),
   })
 } catch (error) {
