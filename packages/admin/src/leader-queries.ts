@@ -163,7 +163,3 @@ function recordTimestamp(
     return orUnknown(firstMs)
   }
 }
-
-export const distinctPartitions = <P extends AssignedPartition>(partitions: Iterable<P>): P[] => [
-  ...new Map(Array.from(partitions, each => [toPartitionName(each), each])).values(),
-]

@@ -208,5 +208,6 @@ test('progress shows the remaining time, the nodes it is waiting for, and when i
   expect(text(at, 0)).toBe('1 of 4 partitions · 0 B of 4 GB')
   expect(text({ ...at, copiedBytes: 1e9 }, 10_000)).toContain('1 GB of 4 GB · about 30 s left')
   expect(text({ ...at, down: [5] }, 20_000)).toContain('waiting for node 5')
+  expect(text({ ...at, down: [5, 6] }, 20_000)).toContain('waiting for nodes 5 and 6')
   expect(text({ ...at, copiedBytes: 2e9, totalBytes: 6e9 }, 80_000)).toContain('not catching up')
 })

@@ -23,6 +23,13 @@ test('a change of settings prints the old values and a command that restores the
   expect(same).toMatchObject({ stdout: 'Altered topic tuned.\n', stderr: '' })
 })
 
+test('replacing the default min.insync.replicas warns that no command restores it', async () => {
+  await using own = await startCluster({ nodes: 3 })
+  const change = 'configs alter broker default --set min.insync.replicas=3'
+  const { stderr } = await commandFor(own.bootstrapServers)(change)
+  expect(stderr).toContain('That default cannot be restored')
+})
+
 const revertCommand = ({ stderr }: { stderr: string }): string =>
   /^To revert: trimaran (.*)$/m.exec(stderr)?.[1] ?? ''
 

@@ -60,7 +60,8 @@ test('a throttled reassignment respects its rate, completes with a higher one, a
 })
 
 test('a plan is generated, executed and verified; one that waits for a dead broker is listed and cancelled', async () => {
-  await trimaran('topics', 'create', 'wide', '--partitions', '3', '--replication-factor', '2')
+  // The result of the cancellation depends on the leader of wide-0, so it is not left to chance.
+  await trimaran('topics', 'create', 'wide', '--replica-assignment', '1:3,2:3,3:4')
   const plan = join(directory, 'plan.json')
   const generated = await trimaran('reassign', '--generate', 'wide', '--brokers', '1,2,4')
   expect(generated.code).toBe(0)
@@ -107,11 +108,25 @@ test('a plan is generated, executed and verified; one that waits for a dead brok
   expect(cancelled).toMatchObject({
     code: 0,
     stdout: 'Cancelled the reassignment of wide-0.\n',
+    stderr: '',
   })
   expect(await replicasOf('wide')).toMatchObject([{ replicas: [1, 2] }, {}, {}])
   expect((await trimaran('reassign', ...one, '--verify')).code).toBe(1)
   expect((await trimaran('reassign', '--cancel')).stdout).toBe('Nothing is being reassigned.\n')
   await cluster.restart(3)
+})
+
+test('a cancellation reports that it made the current leader the preferred one', async () => {
+  await trimaran('topics', 'create', 'led', '--replica-assignment', '2:1')
+  for (const _batch of [1, 2]) await trimaran('produce', 'led')
+  const move = ['reassign', 'led', '--partition', '0', '--replicas']
+  await trimaran(...move, '1,2')
+  expect(await replicasOf('led')).toEqual([{ replicas: [1, 2], leader: 2 }])
+  await trimaran(...move, '1,4', '--throttle', '1', '--no-wait')
+  const { stderr } = await trimaran('reassign', '--cancel', 'led')
+  expect(await replicasOf('led')).toEqual([{ replicas: [2, 1], leader: 2 }])
+  expect(stderr).toContain('The replicas of led-0 are 2,1, so that node 2 remains its leader.')
+  await trimaran('topics', 'delete', 'led')
 })
 
 test('an impossible reassignment is rejected with the reason and advice', async () => {

@@ -5,6 +5,9 @@ export class ConnectionError extends Error {
   override readonly name = 'ConnectionError'
 }
 
+/** The broker lacks an API, so the request was not sent. */
+export class UnsupportedApiError extends ConnectionError {}
+
 /** The host is unknown or unreachable, or the port is not a Kafka listener. */
 export class BadAddressError extends ConnectionError {}
 

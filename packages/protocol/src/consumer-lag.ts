@@ -9,7 +9,7 @@ export interface GroupPosition {
   /** The high watermark; null if the partition has no leader. */
   readonly end: number | null
   /** The broker computes the lag of a share group, which acknowledges records out of order. */
-  readonly shareLag?: number | null
+  readonly shareLag?: number | null | undefined
 }
 
 export interface Lag {

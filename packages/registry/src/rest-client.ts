@@ -97,12 +97,13 @@ export class RegistryClient {
     return listOf(await this.#request('GET', `/schemas/ids/${segment(id)}/subjects`), isString)
   }
 
-  /** Returns null for any 404, because older registries have no route for GUIDs. */
+  /** Returns null if the registry lacks the schema. Older registries have no route for GUIDs. */
   async schema(name: SchemaName, options: ReadOptions = {}): Promise<RegisteredSchema | null> {
-    return this.#fetchSchema(name, options).catch((error: unknown) => {
-      if (error instanceof RegistryClientError && error.status === 404) return null
-      throw error
-    })
+    return this.#fetchSchema(name, options).catch((error: unknown) =>
+      name.by === 'guid' && error instanceof RegistryClientError && error.status === 404
+        ? null
+        : nullIfNotFound(error),
+    )
   }
 
   async #fetchSchema(name: SchemaName, options: ReadOptions): Promise<RegisteredSchema> {
@@ -310,8 +311,11 @@ function listOf<Item>(value: unknown, isItem: (item: unknown) => item is Item): 
   throw invalid("the registry's response is not the expected list")
 }
 
-/** A 404 without a five-digit code means an unknown route, which usually is a wrong URL. */
-function nullIfNotFound(error: unknown): null {
+/**
+ * Handles a subject, version or schema that is missing or soft-deleted. A 404 without a five-digit
+ * code means an unknown route, which usually is a wrong URL.
+ */
+export function nullIfNotFound(error: unknown): null {
   if (error instanceof RegistryClientError && /^404\d\d$/.test(String(error.errorCode))) return null
   throw error
 }
@@ -323,7 +327,7 @@ function parseResponse({ status, body }: RegistryResponse): unknown {
     json = JSON.parse(body)
   } catch {
     // A proxy's error page is reported by its status.
-    if (isSuccess) throw invalid("the registry's response is not JSON")
+    if (isSuccess) throw new RegistryClientError('notJson', "the registry's response is not JSON")
   }
   if (isSuccess) return json
   const { error_code: code, message } = fieldsOf(json)

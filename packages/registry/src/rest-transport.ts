@@ -13,8 +13,11 @@ export type RegistryTransport = (
   signal?: AbortSignal,
 ) => Promise<RegistryResponse>
 
-/** `unreachable` includes timeouts, and `invalid` is a response that a registry would not send. */
-type Failure = 'unreachable' | 'rejected' | 'invalid'
+/**
+ * `unreachable` includes timeouts. `notJson` is a successful response from another kind of server,
+ * and `invalid` is any other response that a registry would not send.
+ */
+type Failure = 'unreachable' | 'rejected' | 'notJson' | 'invalid'
 
 /** The message is a lowercase clause. It can quote the registry, but never contains credentials. */
 export class RegistryClientError extends Error {

@@ -105,8 +105,10 @@ export async function cancelMoves(
   const moves = [...(await listReassignments(client, null)).values()].filter(({ removing }) =>
     removing.some(id => ids?.includes(id) ?? true),
   )
-  if (moves.length > 0)
-    requireAccepted(await cancelKeepingLeaders(client, moves), 'restored to its original replicas')
+  if (moves.length > 0) {
+    const { outcomes } = await cancelKeepingLeaders(client, moves)
+    requireAccepted(outcomes, 'restored to its original replicas')
+  }
   await removeThrottleIfIdle(client)
   return moves.length
 }

@@ -1,6 +1,7 @@
 /** Reads topics with their configs, and plans and applies the changes to them. */
 import type { ClusterClient, TopicMetadata } from '@trimaran/client'
 import { deleteTopics } from '@trimaran/client/delete-topics'
+import { zeroUuid, type TopicId } from '@trimaran/common'
 import { printable } from '@trimaran/common/printable'
 import { errorCodes } from '@trimaran/protocol'
 import { requireSuccess, type ItemStatus } from '../client.ts'
@@ -31,6 +32,7 @@ interface Override {
 
 export interface ActualTopic {
   readonly name: string
+  readonly topicId: TopicId
   readonly partitions: number
   readonly replicationFactor: number
   /** The configs that are set on the topic itself. */
@@ -52,7 +54,7 @@ export type TopicChange = { readonly topic: string } & (
   | ({ readonly kind: 'createTopic' } & Omit<DesiredTopic, 'name'>)
   | { readonly kind: 'addPartitions'; readonly partitions: number; readonly previous: number }
   | { readonly kind: 'alterConfigs'; readonly configs: readonly ConfigDifference[] }
-  | { readonly kind: 'deleteTopic'; readonly partitions: number }
+  | { readonly kind: 'deleteTopic'; readonly partitions: number; readonly topicId: TopicId }
 )
 
 /** A difference that no change can remove. */
@@ -111,12 +113,13 @@ export async function readTopics(
   client: ClusterClient,
   topics: readonly TopicMetadata[],
 ): Promise<ActualTopic[]> {
-  const partitionsOf = new Map(topics.map(({ name, partitions }) => [name ?? '', partitions]))
+  const byName = new Map(topics.map(topic => [topic.name ?? '', topic]))
   const found: ActualTopic[] = []
-  for await (const [name, overrides, all] of describeOverrides(client, [...partitionsOf.keys()])) {
-    const partitions = partitionsOf.get(name) ?? []
+  for await (const [name, overrides, all] of describeOverrides(client, [...byName.keys()])) {
+    const { partitions = [], topicId = zeroUuid } = byName.get(name) ?? {}
     found.push({
       name,
+      topicId,
       partitions: partitions.length,
       // A partition has extra replicas during a reassignment, so use the minimum.
       replicationFactor: partitions.reduce(
@@ -291,8 +294,8 @@ export function planTopics(
     const configs = compareConfigs(each, found, removable)
     if (configs.length > 0) changes.push({ kind: 'alterConfigs', topic, configs })
   }
-  for (const { name: topic, partitions } of unlisted.values())
-    if (removable.topic?.(topic)) changes.push({ kind: 'deleteTopic', topic, partitions })
+  for (const { name: topic, partitions, topicId } of unlisted.values())
+    if (removable.topic?.(topic)) changes.push({ kind: 'deleteTopic', topic, partitions, topicId })
   return { changes, conflicts }
 }
 
@@ -368,10 +371,16 @@ async function send(
         [topicResource(topic), configs.map(({ key, value }) => [key, value] as const)] as const,
     )
   if (altered.length > 0) return alterConfigsPerResource(client, altered, options)
-  const names = changes.map(change => change.topic)
+  const deleted = changes
+    .filter(change => change.kind === 'deleteTopic')
+    .map(({ topic: name, topicId }) => ({ name, topicId }))
   // DeleteTopics has no validation mode.
-  if (options.validateOnly) return names.map(name => ({ name, errorCode: errorCodes.NONE }))
-  return deleteTopics(client, names)
+  if (options.validateOnly) return deleted.map(({ name }) => ({ name, errorCode: errorCodes.NONE }))
+  const errorMessage =
+    'The topic was deleted or created again after the plan was made. Run the command again.'
+  return (await deleteTopics(client, deleted)).map(status =>
+    status.errorCode === errorCodes.UNKNOWN_TOPIC_ID ? { ...status, errorMessage } : status,
+  )
 }
 
 /** Applies every change that the cluster accepts, and returns the others. */

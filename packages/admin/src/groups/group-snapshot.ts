@@ -11,7 +11,6 @@ import { describeMemberships, groupTypes, type DescribedMember } from './group-m
 import { requestGroups, type ListedGroup } from './groups.ts'
 import { splitIntoChunks, type RequestRound } from '../request-round.ts'
 import {
-  distinctPartitions,
   partitionsWithLeaders,
   fetchOffsetBounds,
   type PartitionWithLeader,
@@ -29,7 +28,7 @@ export interface GroupPartition extends PartitionWithLeader {
    * The lag that the coordinator reports for a share group. It cannot be computed from offsets,
    * because a share group also acknowledges records beyond its start offset.
    */
-  readonly shareLag?: number | null
+  readonly shareLag?: number | null | undefined
   /** The high watermark, or null if no leader reported it. */
   readonly end: number | null
   /** The log start offset and last stable offset are fetched only where the group has lag. */
@@ -69,6 +68,11 @@ const offsetsByNameVersion = 9
 
 type Position = Pick<GroupPartition, 'offset' | 'shareLag'>
 
+interface PartitionPosition extends Pick<GroupPartition, 'offset' | 'shareLag' | 'member'> {
+  /** All groups that consume the partition share this object. */
+  readonly target: PartitionWithLeader
+}
+
 interface FetchedOffsets {
   readonly errorCode: number
   readonly offsets: ReadonlyMap<string, Position>
@@ -78,12 +82,18 @@ interface CoordinatorGroup extends Omit<GroupWithOffsets, 'partitions'> {
   readonly offsets: FetchedOffsets['offsets'] | null
 }
 
-/** Describes all groups, or only `groupId`. */
+export interface GroupSelection {
+  readonly groupId?: string | undefined
+  /** Limits `topics` and the partitions of every group to this topic. */
+  readonly topic?: string | undefined
+}
+
+/** Describes all groups, or the selected part of them. */
 export async function describeAllGroups(
   round: RequestRound,
-  groupId?: string,
+  { groupId, topic }: GroupSelection = {},
 ): Promise<GroupsSnapshot> {
-  const { brokers, topics } = await round.metadata(null)
+  const { brokers, topics } = await round.metadata(topic === undefined ? null : [topic])
   const lists = await Promise.all(
     brokers.map(({ nodeId }) => describeCoordinatorGroups(round, nodeId, groupId)),
   )
@@ -94,28 +104,42 @@ export async function describeAllGroups(
     group,
     groupPositions: groupPartitions(group, existingPartitions),
   }))
-  const groupOffsets = withPartitions.flatMap(each => each.groupPositions ?? [])
-  const ends = await fetchOffsetBounds(round, distinctPartitions(groupOffsets), 'end')
-  const lagging = distinctPartitions(
-    groupOffsets.filter(each => (each.offset ?? 0) < (ends.get(toPartitionName(each)) ?? 0)),
-  )
+  const positions = withPartitions.flatMap(each => each.groupPositions ?? [])
+  const ends = await fetchBounds(round, positions, 'end')
+  const lagging = positions.filter(each => (each.offset ?? 0) < (ends.get(each.target) ?? 0))
   const [starts, stableOffsets] = await Promise.all([
-    fetchOffsetBounds(round, lagging, 'start'),
-    fetchOffsetBounds(round, lagging, 'stable'),
+    fetchBounds(round, lagging, 'start'),
+    fetchBounds(round, lagging, 'stable'),
   ])
   const groups = withPartitions.map(({ group: { offsets: _, ...group }, groupPositions }) => ({
     ...group,
+    // A cluster can have many thousands of these, and spreading objects is several times slower.
     partitions:
-      groupPositions?.map(position => {
-        const name = toPartitionName(position)
-        const [end = null, start = null, stable = null] = [ends, starts, stableOffsets].map(
-          bounds => bounds.get(name),
-        )
-        return { ...position, end, start, stable }
-      }) ?? null,
+      groupPositions?.map(({ target, offset, shareLag, member }) => ({
+        topic: target.topic,
+        partition: target.partition,
+        leaderId: target.leaderId,
+        offset,
+        shareLag,
+        member,
+        end: ends.get(target) ?? null,
+        start: starts.get(target) ?? null,
+        stable: stableOffsets.get(target) ?? null,
+      })) ?? null,
   }))
   const loading = brokers.filter((_, index) => lists[index] === null).map(({ nodeId }) => nodeId)
   return { groups, topics, loading }
+}
+
+/** Requests each partition once, however many groups consume it. */
+async function fetchBounds(
+  round: RequestRound,
+  positions: readonly PartitionPosition[],
+  bound: Parameters<typeof fetchOffsetBounds>[2],
+): Promise<Map<PartitionWithLeader, number | undefined>> {
+  const targets = [...new Set(positions.map(each => each.target))]
+  const offsets = await fetchOffsetBounds(round, targets, bound)
+  return new Map(targets.map(target => [target, offsets.get(toPartitionName(target))]))
 }
 
 /**
@@ -125,22 +149,21 @@ export async function describeAllGroups(
 function groupPartitions(
   { offsets, members }: CoordinatorGroup,
   existingPartitions: ReadonlyMap<string, PartitionWithLeader>,
-) {
+): PartitionPosition[] | null {
   if (offsets === null) return null
   const owners = new Map(
     (members ?? []).flatMap(member =>
       member.assignment.map(each => [toPartitionName(each), member]),
     ),
   )
-  return [...new Set([...offsets.keys(), ...owners.keys()])]
-    .flatMap(name => {
-      const position = existingPartitions.get(name)
-      const member = owners.get(name) ?? null
-      return position === undefined
-        ? []
-        : [{ ...position, offset: null, ...offsets.get(name), member }]
-    })
-    .toSorted(comparePartitions)
+  const positions: PartitionPosition[] = []
+  for (const name of new Set([...offsets.keys(), ...owners.keys()])) {
+    const target = existingPartitions.get(name)
+    if (target === undefined) continue
+    const { offset = null, shareLag } = offsets.get(name) ?? {}
+    positions.push({ target, offset, shareLag, member: owners.get(name) ?? null })
+  }
+  return positions.sort((a, b) => comparePartitions(a.target, b.target))
 }
 
 /** Resolves to null while the coordinator is loading. */

@@ -100,19 +100,28 @@ export function planCancellations(
   })
 }
 
+/** Returns the successful cancellations whose planned order differs from the controller's. */
+function reorderingsOf(
+  cancellations: readonly Cancellation[],
+  outcomes: readonly PartitionOutcome[],
+): Cancellation[] {
+  const cancelled = new Set(
+    outcomes.filter(({ errorCode }) => errorCode === errorCodes.NONE).map(toPartitionName),
+  )
+  return cancellations.filter(
+    each => cancelled.has(toPartitionName(each)) && each.restored[0] !== originalReplicas(each)[0],
+  )
+}
+
 /** Like `cancelReassignments`, but also puts the replicas in the planned order. */
 export async function applyCancellations(
   client: ClusterClient,
   cancellations: readonly Cancellation[],
 ): Promise<PartitionOutcome[]> {
   const outcomes = await cancelReassignments(client, cancellations)
-  const cancelled = new Set(
-    outcomes.filter(({ errorCode }) => errorCode === errorCodes.NONE).map(toPartitionName),
+  const reorderings = reorderingsOf(cancellations, outcomes).map(
+    ({ topic, partition, restored }) => ({ topic, partition, replicas: restored }),
   )
-  const reorderings = cancellations
-    .filter(each => cancelled.has(toPartitionName(each)))
-    .filter(each => each.restored[0] !== originalReplicas(each)[0])
-    .map(({ topic, partition, restored }) => ({ topic, partition, replicas: restored }))
   if (reorderings.length === 0) return outcomes
   const failures = new Map(
     (await alterReassignments(client, reorderings))
@@ -125,13 +134,18 @@ export async function applyCancellations(
   return outcomes.map(each => failures.get(toPartitionName(each)) ?? each)
 }
 
-/** Cancels reassignments, and restores preferred leaders as `planCancellations` describes. */
+/**
+ * Cancels reassignments, and restores preferred leaders as `planCancellations` describes.
+ * `reordered` lists the partitions whose leader was put first.
+ */
 export async function cancelKeepingLeaders(
   client: ClusterClient,
   reassignments: readonly ActiveReassignment[],
-): Promise<PartitionOutcome[]> {
+): Promise<{ readonly outcomes: PartitionOutcome[]; readonly reordered: Cancellation[] }> {
   const { topics } = await client.metadata(distinctTopics(reassignments))
-  return applyCancellations(client, planCancellations(reassignments, topics))
+  const cancellations = planCancellations(reassignments, topics)
+  const outcomes = await applyCancellations(client, cancellations)
+  return { outcomes, reordered: reorderingsOf(cancellations, outcomes) }
 }
 
 /** `elsewhere`: no reassignment is in progress, but the replicas differ from the target. */

@@ -155,7 +155,7 @@ function showQuarantined({ ids, print }: Removal, { directory }: LocalNodes): vo
 function requireRemainingNode({ directory, state }: LocalNodes, ids: readonly number[]): void {
   if (state.nodes.some(({ id }) => !ids.includes(id) && readPid(directory, id) !== null)) return
   throw new CliError(
-    `No other node is running to take over the replicas of node ${ids.join(', ')}. To delete the whole cluster: trimaran cluster down --wipe`,
+    `No other node is running to take over the replicas of ${formatNodes(ids)}. To delete the whole cluster: trimaran cluster down --wipe`,
   )
 }
 

@@ -1,5 +1,9 @@
 import { apis, errorCodes, privateApis, type IncomingResponseOf } from '@trimaran/protocol'
-import { brokerKeyProblems, withTopicKeySuggestion } from '@trimaran/config/dynamic-keys'
+import {
+  brokerKeyProblems,
+  lostDefaultWarnings,
+  withTopicKeySuggestion,
+} from '@trimaran/config/dynamic-keys'
 import { ignoredKeyWarnings } from '@trimaran/config/ignored-keys'
 import { printable } from '@trimaran/common/printable'
 import { formatKafkaError, type ClusterClient, type KafkaConnection } from '@trimaran/client'
@@ -25,6 +29,7 @@ import {
   groupResource,
   loggersResource,
   overrideSourceOf,
+  configSources,
   describeConfigs,
   alterConfigs,
   resetToDefault,
@@ -86,10 +91,12 @@ async function fetchConfigs(
   return result.configs
 }
 
+const isTrimaran = (connection: KafkaConnection): boolean =>
+  connection.versionOf(privateApis.describeNode) !== null
+
 function checkBrokerKeys(connection: KafkaConnection, keys: readonly string[]): void {
-  const isTrimaran = connection.versionOf(privateApis.describeNode) !== null
   for (const problem of brokerKeyProblems(keys)) {
-    if (isTrimaran) throw new CliError(printable(problem))
+    if (isTrimaran(connection)) throw new CliError(printable(problem))
     printWarning(printable(problem))
   }
 }
@@ -181,6 +188,9 @@ export async function alter(
     const revertFlags = [...new Set(keys)]
       .toSorted()
       .flatMap(key => printChange(key, resource, before, after))
+    if (overrideSourceOf(resource) === configSources.allBrokers && isTrimaran(connection))
+      for (const warning of before.flatMap(old => lostDefaultWarnings(old.name, old.value)))
+        printWarning(warning)
     // A name that starts with a dash would be parsed as an option.
     const revert = name.startsWith('-') ? [...revertFlags, '--', name] : [name, ...revertFlags]
     if (isTiered(before) && !isTiered(after))

@@ -441,7 +441,7 @@ async function cancel(
     (topics.length === 0 || topics.includes(each.topic)) &&
     (partition === undefined || each.partition === partition)
   const moving = [...(await listReassignments(client, null)).values()].filter(isSelected)
-  const outcomes = await cancelKeepingLeaders(client, moving)
+  const { outcomes, reordered } = await cancelKeepingLeaders(client, moving)
   const logDirMoves = (await visibleLogDirMoves(client)).filter(isSelected)
   await requestLogDirMoves(client, logDirMoves.map(toCancellation))
   const items = [
@@ -454,6 +454,10 @@ async function cancel(
   ]
   if (items.length === 0 && options.json !== true) printLine('Nothing is being reassigned.')
   else reportOutcomes(options.json, 'Cancelled the reassignment of', items)
+  for (const each of reordered)
+    printNotice(
+      `The replicas of ${toPartitionName(each)} are ${each.restored.join(',')}, so that node ${each.restored[0]} remains its leader.`,
+    )
   await releaseThrottlesIfIdle(client, moving, distinctNodes(logDirMoves), options)
 }
 

@@ -8,6 +8,7 @@ import {
 } from '@trimaran/admin/balance/plan-executor'
 import { addedReplicas, bytesToCopy, type PlannedMove } from '@trimaran/admin/balance/planner'
 import { toPartitionName } from '@trimaran/client/partition-name'
+import { formatNodes } from '@trimaran/common/format'
 import { formatCount } from '@trimaran/common/tool'
 import { formatApproximateDuration, formatSize } from '@trimaran/diagnostics/format'
 import { printNotice, table } from '@trimaran/terminal/output'
@@ -129,7 +130,7 @@ export function progressFormatter(
     if (remainingBytes < lastProgress.remainingBytes || doneCount > lastProgress.doneCount)
       lastProgress = { remainingBytes, doneCount, atMs: nowMs }
     const done = `${doneCount.toLocaleString('en-US')} of ${formatCount(totalCount, 'partition')}`
-    if (down.length > 0) return `${done} · waiting for node ${down.join(', ')} to come back`
+    if (down.length > 0) return `${done} · waiting for ${formatNodes(down)} to come back`
     if (nowMs - lastProgress.atMs > stallTimeoutMs)
       return `${done} · not catching up; try a higher --throttle, or see trimaran why`
     const bytes = `${done} · ${formatSize(copiedBytes)} of ${formatSize(totalBytes)}`

@@ -92,7 +92,7 @@ export async function fetchStreamsGroupExplanation(
 ): Promise<{ readonly sentences: string[]; readonly isNotReady: boolean }> {
   let snapshot: GroupsSnapshot
   try {
-    snapshot = await describeAllGroups(new RequestRound(client), groupId)
+    snapshot = await describeAllGroups(new RequestRound(client), { groupId })
   } catch (error) {
     if (!isUnavailable(error)) throw error
     const sentence = `The current state of the group is unknown: ${printable(error.message)}`

@@ -46,8 +46,9 @@ export async function listOffsets(
           )
       }
     }
-    if (found.size < partitions.length)
-      throw new ConnectionError(`not every partition of ${topic} has a leader`)
+    const missing = partitions.find(partition => !found.has(partition))
+    if (missing !== undefined)
+      throw new ConnectionError(`no leader is available for ${topic}-${missing}`)
   })
   return found
 }

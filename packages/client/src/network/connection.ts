@@ -9,7 +9,7 @@ import {
   type Struct,
 } from '@trimaran/protocol'
 import { Channel, type Dial } from './channel.ts'
-import { ConnectionError, timeoutError } from '../errors.ts'
+import { ConnectionError, timeoutError, UnsupportedApiError } from '../errors.ts'
 import { commonVersion, decodeResponseFrame, nextResponseFrame, softwareOf } from './handshake.ts'
 import type { ClientSecurity } from '../security/security.ts'
 
@@ -154,7 +154,7 @@ export class KafkaConnection {
   ): Promise<Decoded<R>> {
     const version = this.versionOf(definition)
     if (version === null)
-      throw new ConnectionError(`${this.#address} does not support ${definition.name}`)
+      throw new UnsupportedApiError(`${this.#address} does not support ${definition.name}`)
     return this.requestVersion(definition, Math.min(version, versionMax), body, timeoutMs)
   }
 
@@ -216,7 +216,7 @@ export class KafkaConnection {
     if (this.#closeError !== null) throw this.#closeError
     const version = this.versionOf(definition)
     if (version === null)
-      throw new ConnectionError(`${this.#address} does not support ${definition.name}`)
+      throw new UnsupportedApiError(`${this.#address} does not support ${definition.name}`)
     const header = { correlationId: 0, clientId: this.#clientId }
     const parts = encodeRequest(definition, version, header, body)
     const error = await new Promise(onWritten =>

@@ -25,6 +25,20 @@ function brokerKeyProblem(key: string): string | null {
 }
 
 /**
+ * Warns about setting a cluster-wide key on Trimaran, given its current value. An unset
+ * `min.insync.replicas` is reported as 2, exactly like an explicit 2, although the two differ for
+ * small replication factors. A rollback to the reported value is therefore not always complete.
+ */
+export const lostDefaultWarnings = (key: string, current: string | null): string[] =>
+  key === 'min.insync.replicas' && current === '2'
+    ? [
+        'Until min.insync.replicas is first set, topics with fewer than three replicas use 1. ' +
+          'That default cannot be restored, even by setting 2 again. ' +
+          'To keep it, set min.insync.replicas=1 on those topics.',
+      ]
+    : []
+
+/**
  * Returns a message for each key that has no effect on a Trimaran broker. Another implementation or
  * its plugins may define such a key, so there it deserves only a warning. Do not pass keys to
  * delete, since an unknown key that is already stored must remain removable.

@@ -3,9 +3,9 @@
  * registry. The mode itself then marks unfinished work, so any later pass can restore it. On
  * the way back, the source's owner may have set the mode, so a pass ends only what it began.
  */
-import type { RegistryClient } from '@trimaran/registry/rest-client'
+import { nullIfNotFound, type RegistryClient } from '@trimaran/registry/rest-client'
 import { rejectIfBlocked } from '../rejection.ts'
-import { forEachSubject, nullIfDeleted, registryErrorCode } from './inventory.ts'
+import { forEachSubject, registryErrorCode } from './inventory.ts'
 import { inImportMode, planSchemas, type SchemaCopy, type SchemaPlan } from './schema-plan.ts'
 
 /** A concurrent pass has ended IMPORT mode, or has not yet deleted a referring version. */
@@ -57,7 +57,7 @@ async function applyPlan(copy: SchemaCopy, plan: SchemaPlan): Promise<Map<string
     await importVersions(copy, plan, importing, changeSubject)
     for (const { subject, version } of plan.softDeletes) {
       await beforeWrite?.()
-      await changeSubject(subject, () => to.delete(subject, { version }).catch(nullIfDeleted))
+      await changeSubject(subject, () => to.delete(subject, { version }).catch(nullIfNotFound))
     }
     for (const [subject, config] of plan.configs) {
       // An update is merged with the stored settings, so it cannot remove one.

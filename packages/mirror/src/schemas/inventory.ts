@@ -2,6 +2,7 @@
 import { splitIntoChunks } from '@trimaran/admin/request-round'
 import {
   type ExportedVersion,
+  nullIfNotFound,
   type RegistryClient,
   RegistryClientError,
 } from '@trimaran/registry/rest-client'
@@ -21,12 +22,6 @@ export const versionName = ({
 
 export const registryErrorCode = (error: unknown): number | null =>
   error instanceof RegistryClientError ? error.errorCode : null
-
-/** Handles a subject or version that is missing or soft-deleted. */
-export function nullIfDeleted(error: unknown): null {
-  if (/^404\d\d$/.test(String(registryErrorCode(error)))) return null
-  throw error
-}
 
 /** Managed registries allow only some dozens of requests per second. */
 const concurrentRequestsMax = 4
@@ -48,8 +43,8 @@ export async function readInventory(
   const subjects = await registry.subjects({ deleted: true })
   await forEachSubject(subjects, async subject => {
     // In this order, a version that is registered in between does not appear to be deleted.
-    const all = await registry.versions(subject, { deleted: true }).catch(nullIfDeleted)
-    const live = new Set(await registry.versions(subject, { deleted: false }).catch(nullIfDeleted))
+    const all = await registry.versions(subject, { deleted: true }).catch(nullIfNotFound)
+    const live = new Set(await registry.versions(subject, { deleted: false }).catch(nullIfNotFound))
     for (const version of all ?? []) {
       const found = await registry.exportVersion(subject, version)
       versions.set(versionName({ subject, version }), { ...found, isDeleted: !live.has(version) })
