@@ -53,3 +53,34 @@ test('what retention has removed is not lost', () => {
   read(ledger, [1, 2, 3])
   expect(ledger.counts.lost).toBe(0)
 })
+
+test('a record beyond the end of the log is lost once a later record has been read', () => {
+  const ledger = new Ledger()
+  acknowledge(ledger, [1, 2, 3, 4, 5])
+  read(ledger, [1])
+  expect([ledger.counts.lost, ledger.lastAuditedId]).toEqual([0, 1])
+  expect(ledger.findReplacement(1)).toBeUndefined()
+  ledger.recordAcknowledged(6, 1)
+  read(ledger, [1, 6])
+  expect([ledger.counts.lost, ledger.lastAuditedId]).toEqual([4, 6])
+  expect(ledger.findReplacement(1)).toEqual({ offset: 1, acknowledgedId: 2, foundId: 6 })
+  expect(ledger.findReplacement(3)).toBeUndefined()
+})
+
+test("a user's record with a high order number does not make pending records lost", () => {
+  const ledger = new Ledger()
+  ledger.recordAcknowledged(1, 1)
+  read(ledger, [999])
+  expect([ledger.counts.lost, ledger.lastAuditedId]).toEqual([0, 0])
+})
+
+test('a recreated topic keeps the counts, and its predecessor is not lost', () => {
+  const ledger = new Ledger()
+  acknowledge(ledger, [1, 2, 3])
+  read(ledger, [1, 2, 9])
+  ledger.restart()
+  ledger.recordAcknowledged(10, 0)
+  read(ledger, [10])
+  expect(ledger.counts).toEqual({ acknowledged: 4, lost: 1, duplicated: 0 })
+  expect(ledger.lastAuditedId).toBe(10)
+})

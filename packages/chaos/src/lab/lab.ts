@@ -1,27 +1,16 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { ResponseStatus } from '@trimaran/admin/client'
-import { alterConfigs, topicResource } from '@trimaran/admin/configs'
-import { createTopics } from '@trimaran/admin/topics'
-import { formatKafkaError, withClient } from '@trimaran/client'
-import { until } from '@trimaran/local-cluster/processes/wait-until'
-import { CliError, formatCount } from '@trimaran/common/tool'
-import type {
-  LabAction,
-  LabControls,
-  LabState,
-  LessonState,
-  LoadSettings,
-  DeliveryCounts,
-} from '@trimaran/console/lab'
-import type { PartitionStatus } from '@trimaran/server'
-import { isFault, type Action, type Fault } from '../faults.ts'
-import { Nemesis } from '../nemesis.ts'
-import { LocalTarget } from '../targets/local-target.ts'
+import { CliError } from '@trimaran/common/tool'
+import type { LabAction, LabControls, LabState, LoadSettings } from '@trimaran/console/lab'
+import type { FaultEvents } from '../fault-events.ts'
+import type { Fault } from '../faults.ts'
 import type { TemporaryCluster } from '../targets/temporary-cluster.ts'
-import { lessons, type LessonContext, type Lesson, type Step } from './lessons.ts'
-import { OrderWorkload, partitions, topic } from './orders.ts'
+import type { Statuses } from './claims.ts'
+import { LabCluster, pollIntervalMs } from './lab-cluster.ts'
+import { LessonRun } from './lesson-run.ts'
+import { lessons } from './lessons.ts'
+import { topic } from './orders.ts'
 
-export const labNodes = 3
+export { labNodes } from './lab-cluster.ts'
 
 /**
  * The broker configs of the lab. The short imbalance check interval lets the user watch leadership
@@ -41,36 +30,28 @@ export const labSettings = {
   'log.flush.interval.messages': '9223372036854775807',
 }
 
-/** Retention prevents an unattended lab from filling the disk. */
-const topicSettings = {
-  'min.insync.replicas': '2',
-  'unclean.leader.election.enable': 'false',
-  'segment.bytes': String(8 * 1024 * 1024),
-  'retention.bytes': String(32 * 1024 * 1024),
-}
+/** A lesson needs a load, so it uses this one if the user has stopped the producer. */
+const lessonRecordsPerSecond = 60
 
-const pollIntervalMs = 250
-/** How long a lesson step lets the workload run, so that its effect becomes visible. */
-const workloadRunMs = 2000
-/** A node reports quorum loss after it has had no leader for up to this long. */
-const quorumLossReportMs = 3000
-const stepTimeoutMs = 60_000
+/** Describes an action in progress, in the words of its button. The node follows. */
+const progressTexts: Readonly<Record<LabAction, string>> = {
+  kill: 'Killing',
+  stop: 'Stopping',
+  start: 'Starting',
+  pause: 'Pausing',
+  resume: 'Resuming',
+  cut: 'Isolating',
+  reconnect: 'Reconnecting',
+  'slow-disk': 'Slowing the disk of',
+  'fill-disk': 'Filling the disk of',
+  'repair-disk': 'Repairing the disk of',
+}
 
 export interface LabOptions {
   /** The workload's initial rate and acks. */
   readonly loadSettings: LoadSettings
-  /** Called just before each fault is injected or reverted. */
-  readonly onAction: (action: Action, node: number) => void
-}
-
-interface LessonRun {
-  readonly lesson: Lesson
-  readonly context: LessonContext
-  readonly steps: readonly Step[]
-  readonly sinceMs: number
-  readonly before: DeliveryCounts
-  step: number
-  result: string | null
+  /** Records each fault just before it is injected or reverted. */
+  readonly faultEvents: FaultEvents
 }
 
 /**
@@ -78,66 +59,46 @@ interface LessonRun {
  * follows guided lessons from the web console.
  */
 export class Lab implements LabControls {
-  readonly #cluster: TemporaryCluster
-  readonly #nemesis: Nemesis
-  readonly #orders: OrderWorkload
-  readonly #initialLoadSettings: LoadSettings
-  #partitions: readonly PartitionStatus[] = []
-  #hasController = true
+  readonly #cluster: LabCluster
+  readonly #faultEvents: FaultEvents
   #lessonRun: LessonRun | null = null
+  #interruption: string | null = null
   #busyWith: string | null = null
   #failure: string | null = null
-  #isClosed = false
+  #restoreFailure: string | null = null
 
-  constructor(cluster: TemporaryCluster, options: LabOptions) {
-    this.#cluster = cluster
-    this.#initialLoadSettings = options.loadSettings
-    this.#nemesis = new Nemesis(
-      new LocalTarget(cluster.processes, [topic], cluster.network),
-      options.onAction,
-    )
-    this.#orders = new OrderWorkload(
-      cluster.bootstrapServers,
-      options.loadSettings,
-      () => this.#partitions,
-    )
+  constructor(cluster: TemporaryCluster, { loadSettings, faultEvents }: LabOptions) {
+    this.#cluster = new LabCluster(cluster, loadSettings, faultEvents.add)
+    this.#faultEvents = faultEvents
   }
 
   async open(): Promise<void> {
-    const newTopic = {
-      name: topic,
-      partitions,
-      replicationFactor: labNodes,
-      configs: Object.entries(topicSettings),
-    }
-    requireSuccess(
-      await withClient(this.#clientOptions, client => createTopics(client, [newTopic])),
-    )
-    this.#orders.start()
-    void this.#pollPartitions()
+    await this.#cluster.open()
+    void this.#watch()
   }
 
-  async close(): Promise<void> {
-    this.#isClosed = true
-    await this.#orders.close()
+  close(): Promise<void> {
+    return this.#cluster.close()
   }
 
   get state(): LabState {
+    const { nemesis, orders } = this.#cluster
     // In the console's JSON, `can` lists the available actions, `pace` has the load settings, and
     // `tally` has the delivery counts.
-    const nodes = this.#nemesis.nodes.map(id => {
-      const faults = this.#nemesis.activeFaults.get(id) ?? new Set<Fault>()
+    const nodes = nemesis.nodes.map(id => {
+      const faults = nemesis.activeFaults.get(id) ?? new Set<Fault>()
       return { id, faults: [...faults], can: actionsFor(faults) }
     })
     return {
       topic,
       nodes,
-      pace: this.#orders.loadSettings,
-      tally: this.#orders.counts,
+      pace: orders.loadSettings,
+      tally: orders.counts,
       lessons: lessons.map(({ title }) => title),
-      lesson: this.#lessonRun === null ? null : toLessonState(this.#lessonRun),
+      lesson: this.#lessonRun?.state ?? null,
+      interruption: this.#interruption,
       busyWith: this.#busyWith,
-      failure: this.#failure,
+      failure: this.#failure ?? this.#restoreFailure,
     }
   }
 
@@ -148,16 +109,21 @@ export class Lab implements LabControls {
       throw new CliError(
         `Cannot apply ${action} to node ${node} in its current state. Available actions: ${availableActions.join(', ')}.`,
       )
-    this.#runExclusive(`${action} node ${node}`, () => {
-      // A manual fault cancels the lesson, whose steps assume that only their own faults are
-      // active.
-      this.#lessonRun = null
-      return this.#applyAction(action, node)
+    this.#runExclusive(`${progressTexts[action]} node ${node}`, async () => {
+      // The fault may take away the quorum, so the settings are restored first.
+      if (this.#interrupt(`you changed the state of node ${node}`))
+        await this.#restoreSettings(await this.#cluster.sample())
+      await this.#cluster.applyAction(action, node)
     })
   }
 
   setLoad(settings: LoadSettings): void {
-    this.#orders.loadSettings = settings
+    const { orders } = this.#cluster
+    const changesAcks = settings.acks !== orders.loadSettings.acks
+    // An operation in progress may be waiting for records, or be about to set acks itself.
+    if (changesAcks || settings.recordsPerSecond === 0) this.#requireIdle()
+    if (changesAcks) this.#interrupt('you changed the acks of the producer')
+    orders.loadSettings = settings
   }
 
   beginLesson(number: number): void {
@@ -166,140 +132,97 @@ export class Lab implements LabControls {
       throw new CliError(
         `There is no lesson ${number}. Choose a lesson from 1 to ${lessons.length}.`,
       )
-    this.#runExclusive('preparing the cluster', async () => {
-      this.#lessonRun = null
-      await this.#recover()
-      if (this.#orders.loadSettings.recordsPerSecond === 0)
-        this.setLoad({ ...this.#initialLoadSettings, acks: 'all' })
-      const context = this.#contextFor(await this.#nemesis.leader(0))
-      const steps = lesson.steps(context)
-      this.#lessonRun = {
-        lesson,
-        context,
-        steps,
-        sinceMs: Date.now(),
-        before: this.#orders.counts,
-        step: 0,
-        result: null,
-      }
+    this.#runExclusive('Preparing the cluster', async () => {
+      this.#closeLesson()
+      this.#ensureLoad()
+      this.#lessonRun = await LessonRun.begin(lesson, this.#cluster, this.#faultEvents)
     })
   }
 
   nextStep(): void {
     const run = this.#lessonRun
-    const step = run?.steps[run.step]
-    if (run === null || step === undefined)
+    const button = run?.state.button ?? null
+    if (run === null || button === null)
       throw new CliError('No lesson is in progress. Choose a lesson.')
-    this.#runExclusive(step.button, async () => {
-      await step.run(run.context)
-      if (step === run.steps.at(-1)) run.result = await this.#finishLesson(run)
-      run.step++
+    this.#runExclusive(button, async () => {
+      this.#ensureLoad()
+      try {
+        const contradiction = await run.confirmClaims()
+        if (contradiction === null) await run.advance()
+        else this.#interrupt(contradiction)
+      } catch (error) {
+        this.#interrupt('one of its steps failed')
+        throw error
+      }
     })
   }
 
   revertFaults(): void {
-    this.#runExclusive('reverting all faults', () => {
-      this.#lessonRun = null
-      return this.#recover()
+    this.#runExclusive('Clearing all faults', () => {
+      this.#closeLesson()
+      return this.#cluster.recover()
     })
   }
 
-  get #clientOptions(): { readonly bootstrapServer: string } {
-    return { bootstrapServer: this.#cluster.bootstrapServers }
+  #ensureLoad(): void {
+    const { orders } = this.#cluster
+    if (orders.loadSettings.recordsPerSecond === 0)
+      orders.loadSettings = { ...orders.loadSettings, recordsPerSecond: lessonRecordsPerSecond }
+  }
+
+  #closeLesson(): void {
+    this.#lessonRun = null
+    this.#interruption = null
+  }
+
+  /**
+   * Ends the lesson, whose steps assume that nothing else changes the cluster. Returns false if
+   * none was in progress. The faults stay, because the user may want to continue from them.
+   */
+  #interrupt(reason: string): boolean {
+    const lesson = this.#lessonRun?.state
+    this.#lessonRun = null
+    if (lesson === undefined || lesson.button === null) return false
+    this.#interruption = `Lesson ${lesson.number} has ended, because ${reason}. The lab restores the topic’s settings as soon as there is a quorum, but leaves the faults in place. You can start the lesson again from the Lessons menu.`
+    this.#cluster.setAcks('all')
+    return true
+  }
+
+  #requireIdle(): void {
+    if (this.#busyWith !== null) throw new CliError(`The lab is still busy: ${this.#busyWith}.`)
   }
 
   #runExclusive(description: string, work: () => Promise<void>): void {
-    if (this.#busyWith !== null) throw new CliError(`The lab is still busy: ${this.#busyWith}.`)
+    this.#requireIdle()
     this.#busyWith = description
     this.#failure = null
     void work()
       .catch((error: Error) => (this.#failure = error.message))
-      .finally(() => (this.#busyWith = null))
+      .finally(() => {
+        this.#busyWith = null
+        // The operation may have restored the settings. Otherwise the next attempt reports again.
+        this.#restoreFailure = null
+      })
   }
 
-  async #applyAction(action: Action, node: number): Promise<void> {
-    if (isFault(action)) await this.#nemesis.inject(action, node)
-    else if (action !== 'back-up') await this.#nemesis.revert(action, node)
-  }
-
-  async #recover(): Promise<void> {
-    await this.#nemesis.revertAll()
-    await this.#nemesis.healed()
-    await this.#configure(topicSettings)
-    this.setLoad({ ...this.#orders.loadSettings, acks: 'all' })
-    await this.#until('the records are counted', this.#orders.auditBarrier())
-  }
-
-  async #finishLesson({ lesson, before }: LessonRun): Promise<string> {
-    await this.#recover()
-    const now = this.#orders.counts
-    const [lost, duplicated] = [now.lost - before.lost, now.duplicated - before.duplicated]
-    const acknowledged = formatCount(now.acknowledged - before.acknowledged, 'acknowledged record')
-    const lossSummary = `${lost === 0 ? 'none' : lost} of ${acknowledged} ${lost <= 1 ? 'was' : 'were'} lost`
-    return `In this lesson ${lossSummary}${duplicated === 0 ? '' : `, and ${duplicated} ${duplicated === 1 ? 'was' : 'were'} duplicated`}. ${lesson.conclusion}`
-  }
-
-  async #configure(settings: Readonly<Record<string, string>>): Promise<void> {
-    requireSuccess(
-      await withClient(this.#clientOptions, client =>
-        alterConfigs(client, [topicResource(topic)], Object.entries(settings)),
-      ),
-    )
-  }
-
-  #contextFor(leader: number): LessonContext {
-    const [first = 0, second = 0] = this.#nemesis.nodes.filter(id => id !== leader)
-    const watchedPartition = (): PartitionStatus | undefined =>
-      this.#partitions.find(({ partition }) => partition === 0)
-    return {
-      leader,
-      followers: [first, second],
-      applyAction: (action, node) => this.#applyAction(action, node),
-      configure: settings => this.#configure(settings),
-      setAcks: async acks => {
-        this.setLoad({ ...this.#orders.loadSettings, acks })
-        await sleep(pollIntervalMs)
-      },
-      untilLeaderIsNot: node =>
-        this.#until(
-          'partition 0 has a new leader',
-          () => ![node, -1].includes(watchedPartition()?.leader ?? -1),
-        ),
-      untilOutOfSync: node =>
-        this.#until(
-          `node ${node} has left the ISR`,
-          () => watchedPartition()?.isr.includes(node) === false,
-        ),
-      untilQuorumIsLost: async () => {
-        await this.#until('there is no controller', () => !this.#hasController)
-        await sleep(quorumLossReportMs)
-      },
-      letWorkloadRun: () => sleep(workloadRunMs),
+  /** Checks the step that the user is reading, since any client can change the cluster. */
+  async #watch(): Promise<void> {
+    for (; !this.#cluster.isClosed; await sleep(pollIntervalMs)) {
+      const statuses = await this.#cluster.sample()
+      if (this.#busyWith !== null) continue
+      const contradiction = this.#lessonRun?.findContradiction(statuses) ?? null
+      if (contradiction !== null) this.#interrupt(contradiction)
+      if (this.#lessonRun === null) void this.#restoreSettings(statuses)
     }
   }
 
-  async #until(description: string, condition: () => boolean): Promise<void> {
-    await until(description, () => condition() || this.#isClosed, stepTimeoutMs)
-  }
-
-  async #pollPartitions(): Promise<void> {
-    for (let offset = -1; !this.#isClosed; await sleep(pollIntervalMs)) {
-      const [newest] = await this.#cluster.processes.statuses()
-      if (newest === undefined) continue
-      this.#hasController = ['leader', 'follower'].includes(newest.quorum.role)
-      if (newest.metadataOffset < offset) continue
-      offset = newest.metadataOffset
-      this.#partitions = newest.partitions.filter(each => each.topic === topic)
+  async #restoreSettings(statuses: Statuses): Promise<void> {
+    try {
+      if (await this.#cluster.restoreSettings(statuses)) this.#restoreFailure = null
+    } catch (error) {
+      this.#restoreFailure = `The lab could not restore the settings of topic ${topic}, and tries again: ${(error as Error).message}`
     }
   }
-}
-
-function requireSuccess(responses: readonly ResponseStatus[]): void {
-  const failed = responses.find(({ errorCode }) => errorCode !== 0)
-  if (failed !== undefined)
-    throw new CliError(
-      `Cannot configure topic ${topic}: ${formatKafkaError(failed.errorCode, failed.errorMessage)}`,
-    )
 }
 
 function actionsFor(faults: ReadonlySet<Fault>): LabAction[] {
@@ -315,16 +238,4 @@ function actionsFor(faults: ReadonlySet<Fault>): LabAction[] {
     link,
     ...(hasBadDisk ? (['repair-disk'] as const) : (['slow-disk', 'fill-disk'] as const)),
   ]
-}
-
-function toLessonState({ lesson, steps, step, sinceMs, result }: LessonRun): LessonState {
-  return {
-    number: lessons.indexOf(lesson) + 1,
-    title: lesson.title,
-    step: step + 1,
-    steps: steps.length + 1,
-    text: steps[step]?.text ?? result ?? '',
-    button: steps[step]?.button ?? null,
-    sinceMs,
-  }
 }

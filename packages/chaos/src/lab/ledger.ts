@@ -7,16 +7,22 @@ import type { DeliveryCounts } from '@trimaran/console/lab'
  */
 const defaultAuditWindow = 20_000
 
+/** An acknowledged record whose offset has another record in the leader's log. */
+export interface Replacement {
+  readonly offset: number
+  readonly acknowledgedId: number
+  readonly foundId: number
+}
+
 /**
  * Counts the lost and duplicated records of one partition, by comparing the acknowledged records
- * with the leader's log. Each record has a unique ID. The log is reread after a leader change,
- * because an unclean election can remove records that were already read.
+ * with the leader's log. Records are sent one batch at a time, with increasing IDs. The log is
+ * reread after a leader change, because an unclean election can remove records that were read.
  */
 export class Ledger {
-  /** The offset after the last acknowledged record. */
-  acknowledgedEnd = 0
-  /** The offset up to which `counts` is valid. */
-  auditedEnd = 0
+  lastAcknowledgedId = 0
+  /** Every acknowledged record up to this ID has been found, or counted as lost. */
+  lastAuditedId = 0
   readonly #auditWindow: number
   /** The acknowledged offset of each record ID. */
   readonly #acknowledgedOffsets = new Map<number, number>()
@@ -50,7 +56,7 @@ export class Ledger {
   recordAcknowledged(recordId: number, offset: number): void {
     this.#acknowledged++
     this.#acknowledgedOffsets.set(recordId, offset)
-    this.acknowledgedEnd = Math.max(this.acknowledgedEnd, offset + 1)
+    this.lastAcknowledgedId = recordId
   }
 
   recordFound(recordId: number, offset: number): void {
@@ -62,7 +68,27 @@ export class Ledger {
   rewind(): void {
     this.#idsByOffset.clear()
     this.#position = this.#start
-    this.auditedEnd = this.#start
+    this.lastAuditedId = 0
+  }
+
+  /** Continues with a new, empty log. The records of a deleted topic do not count as lost. */
+  restart(): void {
+    const { lost, duplicated } = this.counts
+    this.#finalCounts = { lost, duplicated }
+    this.#provisionalCounts = { lost: 0, duplicated: 0 }
+    this.#acknowledgedOffsets.clear()
+    this.#start = 0
+    this.rewind()
+  }
+
+  /** Returns the first record from `firstId` on whose offset now holds a later record. */
+  findReplacement(firstId: number): Replacement | undefined {
+    for (const [acknowledgedId, offset] of this.#acknowledgedOffsets) {
+      const foundId = this.#idsByOffset.get(offset) ?? 0
+      if (acknowledgedId >= firstId && foundId > acknowledgedId)
+        return { offset, acknowledgedId, foundId }
+    }
+    return undefined
   }
 
   /** Advances the log start offset. Records deleted by retention do not count as lost. */
@@ -75,27 +101,41 @@ export class Ledger {
   onReachedEnd(): void {
     if (this.#position - this.#start > 2 * this.#auditWindow) {
       const start = this.#position - this.#auditWindow
-      const { lost, duplicated } = this.#auditBelow(start)
+      const { lost, duplicated } = this.#audit((_, offset) => offset < start)
       this.#finalCounts = {
         lost: this.#finalCounts.lost + lost,
         duplicated: this.#finalCounts.duplicated + duplicated,
       }
       this.#discardBelow(start)
     }
-    this.#provisionalCounts = this.#auditBelow(this.#position)
-    this.auditedEnd = this.#position
+    // A deposed leader can acknowledge offsets that the new one will not reach for a long time.
+    // Such a record is lost as soon as a later one is in the log without it.
+    const newestFoundId = this.#idsByOffset
+      .values()
+      .reduce(
+        (newest, id) => (this.#acknowledgedOffsets.has(id) ? Math.max(newest, id) : newest),
+        0,
+      )
+    const isDue = (recordId: number, offset: number): boolean =>
+      offset < this.#position || recordId < newestFoundId
+    this.#provisionalCounts = this.#audit(isDue)
+    const pending = this.#acknowledgedOffsets.entries().find(entry => !isDue(...entry))
+    this.lastAuditedId = pending === undefined ? this.lastAcknowledgedId : pending[0] - 1
   }
 
-  #auditBelow(end: number): { lost: number; duplicated: number } {
+  #audit(isDue: (recordId: number, offset: number) => boolean): {
+    lost: number
+    duplicated: number
+  } {
     const foundIds = new Set<number>()
     let duplicated = 0
     for (const [offset, recordId] of this.#idsByOffset) {
-      if (offset < end && foundIds.has(recordId)) duplicated++
+      if (isDue(recordId, offset) && foundIds.has(recordId)) duplicated++
       foundIds.add(recordId)
     }
     let lost = 0
     for (const [recordId, offset] of this.#acknowledgedOffsets)
-      if (offset < end && !foundIds.has(recordId)) lost++
+      if (isDue(recordId, offset) && !foundIds.has(recordId)) lost++
     return { lost, duplicated }
   }
 

@@ -26,6 +26,9 @@ const fetchBytes = 4 * 1024 * 1024
 const clientTimeouts = { retryTimeoutMs: 5000, queryTimeoutMs: 1000, requestTimeoutMs: 2000 }
 const orderStatuses = ['paid', 'paid', 'paid', 'shipped', 'declined']
 
+const createClient = (clientId: string, bootstrapServers: string): ClusterClient =>
+  new ClusterClient({ bootstrapServers, clientId, ...clientTimeouts })
+
 function createOrder(number: number): OutgoingRecord {
   const order = {
     order: number,
@@ -43,10 +46,19 @@ function parseOrderNumber(key: Uint8Array | null, offset: number): number {
 
 export class OrderWorkload {
   loadSettings: LoadSettings
+  /** The ledger of partition 0. */
+  readonly watchedLedger = new Ledger()
+  /** Holds back new writes, without changing the load that the user has selected. */
+  isPaused = false
   readonly #bootstrapServers: string
   readonly #currentPartitions: () => readonly PartitionStatus[]
-  readonly #ledgers = Array.from({ length: partitions }, () => new Ledger())
+  readonly #ledgers = [
+    this.watchedLedger,
+    ...Array.from({ length: partitions - 1 }, () => new Ledger()),
+  ]
   readonly #clients: ClusterClient[] = []
+  #producerClient: ClusterClient
+  #sendsInFlight = 0
   #nextNumber = 1
   #isStopped = false
 
@@ -59,6 +71,16 @@ export class OrderWorkload {
     this.#bootstrapServers = bootstrapServers
     this.loadSettings = loadSettings
     this.#currentPartitions = currentPartitions
+    this.#producerClient = createClient('shop', bootstrapServers)
+  }
+
+  /** The number of the next order. */
+  get nextOrder(): number {
+    return this.#nextNumber
+  }
+
+  get hasSendsInFlight(): boolean {
+    return this.#sendsInFlight > 0
   }
 
   get counts(): DeliveryCounts {
@@ -71,27 +93,34 @@ export class OrderWorkload {
    * Returns a predicate that becomes true once every record acknowledged so far has been audited.
    */
   auditBarrier(): () => boolean {
-    const ends = this.#ledgers.map(({ acknowledgedEnd }) => acknowledgedEnd)
-    return () => this.#ledgers.every(({ auditedEnd }, index) => auditedEnd >= (ends[index] ?? 0))
+    const targets = this.#ledgers.map(ledger => [ledger, ledger.lastAcknowledgedId] as const)
+    return () => targets.every(([ledger, id]) => ledger.lastAuditedId >= id)
   }
 
   start(): void {
-    const [producerClient, auditor] = [this.#client('shop'), this.#client('auditor')]
+    const auditor = this.#client('auditor')
     for (const [partition, ledger] of this.#ledgers.entries()) {
-      void this.#produce(producerClient, partition, ledger)
+      void this.#produce(partition, ledger)
       void this.#audit(auditor, partition, ledger)
     }
     void this.#consume(this.#client(group))
   }
 
-  async close(): Promise<void> {
-    this.#isStopped = true
-    await Promise.all(this.#clients.map(client => client.close()))
+  /** Replaces the producer's client with one that knows only this broker. */
+  async reconnectProducer(bootstrapServer: string): Promise<void> {
+    const previous = this.#producerClient
+    this.#producerClient = createClient('shop', bootstrapServer)
+    await previous.close()
   }
 
-  async #produce(client: ClusterClient, partition: number, ledger: Ledger): Promise<void> {
+  async close(): Promise<void> {
+    this.#isStopped = true
+    await Promise.all([this.#producerClient, ...this.#clients].map(client => client.close()))
+  }
+
+  async #produce(partition: number, ledger: Ledger): Promise<void> {
     let sender: PartitionSender | null = null
-    let { acks } = this.loadSettings
+    let [client, acks] = [this.#producerClient, this.loadSettings.acks]
     let pendingRecords = 0
     for (let lastMs = performance.now(); !this.#isStopped; await sleep(sleepMsMax)) {
       const nowMs = performance.now()
@@ -101,10 +130,13 @@ export class OrderWorkload {
         recordsPerSendMax,
       )
       lastMs = nowMs
+      if (this.isPaused) continue
       const numbers = Array.from({ length: Math.floor(pendingRecords) }, () => this.#nextNumber++)
       pendingRecords -= numbers.length
       if (numbers.length === 0) continue
-      if (acks !== this.loadSettings.acks) [sender, acks] = [null, this.loadSettings.acks]
+      if (client !== this.#producerClient || acks !== this.loadSettings.acks)
+        [sender, client, acks] = [null, this.#producerClient, this.loadSettings.acks]
+      this.#sendsInFlight++
       try {
         sender ??= await PartitionSender.open({
           client,
@@ -119,6 +151,8 @@ export class OrderWorkload {
         // These records were not acknowledged, so they cannot count as lost. A new producer resets
         // the sequence numbers.
         sender = null
+      } finally {
+        this.#sendsInFlight--
       }
     }
   }
@@ -128,11 +162,12 @@ export class OrderWorkload {
    * deposed one.
    */
   async #audit(client: ClusterClient, partition: number, ledger: Ledger): Promise<void> {
-    for (let leaderEpoch = -1; !this.#isStopped; await sleep(auditEveryMs)) {
+    for (let previous: PartitionStatus | undefined; !this.#isStopped; await sleep(auditEveryMs)) {
       const status = this.#currentPartitions().find(each => each.partition === partition)
       if (status === undefined || status.leader < 0) continue
-      if (status.leaderEpoch !== leaderEpoch) ledger.rewind()
-      leaderEpoch = status.leaderEpoch
+      if (previous !== undefined && status.topicId !== previous.topicId) ledger.restart()
+      else if (status.leaderEpoch !== previous?.leaderEpoch) ledger.rewind()
+      previous = status
       // A failed fetch is retried in the next iteration.
       await fetchIntoLedger(client, status, ledger).catch(() => {})
     }
@@ -156,11 +191,7 @@ export class OrderWorkload {
   }
 
   #client(clientId: string): ClusterClient {
-    const client = new ClusterClient({
-      bootstrapServers: this.#bootstrapServers,
-      clientId,
-      ...clientTimeouts,
-    })
+    const client = createClient(clientId, this.#bootstrapServers)
     this.#clients.push(client)
     return client
   }

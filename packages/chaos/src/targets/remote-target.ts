@@ -1,5 +1,6 @@
 import { apis } from '@trimaran/protocol'
 import { ClusterClient, type ClientSecurity } from '@trimaran/client'
+import { formatNodes } from '@trimaran/common/format'
 import { untilRecovered, type PendingCondition } from '@trimaran/local-cluster/processes/wait-until'
 import type { Action, Fault } from '../faults.ts'
 import type { Leaders, Target } from './target.ts'
@@ -130,7 +131,7 @@ export class RemoteTarget implements Target {
     if (unavailable.length > 0)
       return {
         awaited: `node ${unavailable[0]} to be ready`,
-        detail: `node ${unavailable.join(', ')} is unavailable`,
+        detail: `${formatNodes(unavailable)} ${unavailable.length === 1 ? 'is' : 'are'} unavailable`,
       }
     for (const { name, partitions } of topics) {
       for (const { partitionIndex, leaderId, isrNodes, replicaNodes } of partitions) {

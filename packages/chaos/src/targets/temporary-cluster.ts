@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { ProcessCluster } from '@trimaran/local-cluster/processes/process-cluster'
 import { stopNodes } from '@trimaran/local-cluster/processes/processes'
 import { newCluster, startNodes } from '@trimaran/local-cluster/processes/startup'
+import { formatBootstrapServers, requireNode } from '@trimaran/local-cluster/processes/state'
 import { LinkNetwork } from '../network/link-network.ts'
 
 export interface TemporaryOptions {
@@ -43,11 +44,16 @@ export class TemporaryCluster {
     return new TemporaryCluster(new ProcessCluster(directory, state), network)
   }
 
-  /** Clients go through the proxies, if there are any. */
   get bootstrapServers(): string {
-    const { network, processes } = this
-    if (network === null) return processes.bootstrapServers
-    return processes.nodeIds.map(id => network.clientAddress(id)).join(',')
+    return this.processes.nodeIds.map(id => this.clientAddress(id)).join(',')
+  }
+
+  /** Clients go through the proxies, if there are any. */
+  clientAddress(node: number): string {
+    return (
+      this.network?.clientAddress(node) ??
+      formatBootstrapServers([requireNode(this.processes.state, node)])
+    )
   }
 
   start(settings: Iterable<readonly [string, string]>): Promise<void> {

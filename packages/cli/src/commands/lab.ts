@@ -36,7 +36,7 @@ export async function runLab({ port, consolePort, rate }: LabOptions): Promise<v
   const faults = new FaultEvents('lab')
   const lab = new Lab(cluster, {
     loadSettings: { recordsPerSecond: rate, acks: 'all' },
-    onAction: faults.add,
+    faultEvents: faults,
   })
   const closers: (() => Promise<void> | void)[] = [
     () => cluster.close({ keepsFiles: false }),
