@@ -3,6 +3,8 @@ import type { Routes } from '../../packages/console/src/routes.ts'
 /** The key type makes the compiler reject a missing or obsolete description. */
 export const routeDescriptions: Readonly<Record<keyof Routes, string>> = {
   overview: 'Cluster summary',
+  'overview/health': "The summary's health status and recent incidents",
+  'overview/cluster': "The summary's nodes, quorum and least healthy topics",
   verdict: 'Cluster health status',
   consoles: 'Console host and port of each node',
   names: 'Up to 30 resource names that contain `search`',

@@ -13,10 +13,11 @@ import { redactOverrideWarnings } from '@trimaran/protocol/health-warnings/overr
 import { mergeMirrorReports, type MirrorSnapshot } from '@trimaran/diagnostics/health-snapshot'
 import { isUnderMinIsr } from '@trimaran/diagnostics/partition-health'
 import { aclOperations, apis, errorCodes } from '@trimaran/protocol'
-import type { Points } from './time-series.ts'
+import { seriesStepMs, type Points } from './time-series.ts'
 import { sum, type TopicSample } from './node-sample.ts'
 import { collectQuorumContacts } from './nodes/quorum.ts'
-import { sumRates, type Rates } from './rates.ts'
+import { sumRates, unknownRates, type Rates } from './rates.ts'
+import { haveLeadersReported, topicsWithLostTraffic } from './leader-reports.ts'
 import type { Operation } from './permissions.ts'
 import type { RequestContext } from './route.ts'
 import {
@@ -50,7 +51,11 @@ export interface TopicStats {
    * transaction markers.
    */
   readonly records: number | null
+  /** False if a report of a current or recent leader is missing. The rates are then unknown. */
+  readonly isTrafficKnown: boolean
   readonly rates: Rates
+  /** True if a leader reports writes, even if the total is unknown. */
+  readonly hasWrites: boolean
   readonly traffic: readonly NonNullable<TopicSample['traffic']>[]
 }
 
@@ -159,7 +164,7 @@ function listUserMetadata(client: ClusterClient): Promise<UserMetadata> {
   return listing.result
 }
 
-async function fetchUserMetadata(client: ClusterClient, names: readonly string[] | null) {
+export async function fetchUserMetadata(client: ClusterClient, names: readonly string[] | null) {
   const [metadata, cluster] = await client.retry(async () => {
     const quickest = await client.quickestBroker()
     const broker = names === null ? await client.nodeAt(quickest, 'listing') : quickest
@@ -201,9 +206,12 @@ export class AuthorizedView {
   readonly clusterId: string | null
   readonly #canDescribeConfigs: boolean
   readonly #sampler: Sampler
+  readonly #reportingNodes: ReadonlySet<NodeId>
+  readonly #topicsWithLostTraffic: ReadonlySet<string>
   readonly #sample: Sample
   readonly #requestedTopics: readonly TopicMetadata[]
   readonly #minIsrByTopic: ReadonlyMap<string, number>
+  readonly #stats = new Map<TopicMetadata, TopicStats>()
 
   constructor(
     sampler: Sampler,
@@ -214,6 +222,10 @@ export class AuthorizedView {
     this.#minIsrByTopic = minIsrByTopic
     this.#sampler = sampler
     this.#sample = sample
+    this.#topicsWithLostTraffic = topicsWithLostTraffic(sample.nodes.values(), sample.timeMs)
+    this.#reportingNodes = new Set(
+      [...sample.nodes].flatMap(([nodeId, node]) => (node.isUnresponsive ? [] : nodeId)),
+    )
     this.#requestedTopics = metadata.topics
     this.topics = metadata.topics.filter(({ errorCode }) => errorCode === errorCodes.NONE)
     this.seesCluster = seesCluster
@@ -326,6 +338,12 @@ export class AuthorizedView {
   }
 
   statsOf(topic: TopicMetadata): TopicStats {
+    const stats = this.#stats.get(topic) ?? this.#computeStats(topic)
+    this.#stats.set(topic, stats)
+    return stats
+  }
+
+  #computeStats(topic: TopicMetadata): TopicStats {
     const name = topic.name ?? ''
     const nodeSamples = [...this.#sample.nodes].flatMap(([nodeId, node]) => {
       const topicSample = node.isUnresponsive ? undefined : node.topics.get(name)
@@ -334,10 +352,17 @@ export class AuthorizedView {
         : []
     })
     const reporting = new Set(nodeSamples.map(each => each.nodeId))
+    // The metadata is newer than the sample. If an unresponsive node was fenced in between, the
+    // new leaders were sampled as followers, and no node has counted those partitions.
+    const isNewlyFenced = (id: NodeId): boolean =>
+      this.unresponsiveNodes.includes(id) &&
+      this.brokers.some(({ nodeId, isFenced }) => nodeId === id && !isFenced)
     const total = (key: 'sizeBytes' | 'leaderBytes' | 'leaderRecords'): number | null => {
       // A sum that lacks a whole partition would present that partition as empty.
-      const isComplete = topic.partitions.every(({ leaderId, replicaNodes }) =>
-        key === 'sizeBytes' ? replicaNodes.some(id => reporting.has(id)) : reporting.has(leaderId),
+      const isComplete = topic.partitions.every(({ leaderId, replicaNodes, offlineReplicas }) =>
+        key === 'sizeBytes'
+          ? replicaNodes.some(id => reporting.has(id))
+          : reporting.has(leaderId) && !offlineReplicas.some(isNewlyFenced),
       )
       if (!isComplete) return null
       const known = nodeSamples.map(each => each[key]).filter(value => value >= 0)
@@ -376,6 +401,9 @@ export class AuthorizedView {
     // Every node reports the remote size of the whole topic.
     const remoteBytes = Math.max(-1, ...nodeSamples.map(each => each.remoteBytes))
     const mirrors = nodeSamples.flatMap(each => each.mirror ?? [])
+    const isTrafficKnown =
+      haveLeadersReported(topic, this.#reportingNodes) && !this.#topicsWithLostTraffic.has(name)
+    const reportedRates = sumRates(nodeSamples.map(each => each.rates))
     return {
       minInSyncReplicas: isMinIsrVisible ? minimum : null,
       underMinIsr,
@@ -385,9 +413,19 @@ export class AuthorizedView {
       remoteBytes: this.seesCluster && remoteBytes >= 0 ? remoteBytes : null,
       mirror: mirrors[0] ? mergeMirrorReports(mirrors[0], mirrors) : null,
       records: total('leaderRecords'),
-      rates: sumRates(nodeSamples.map(each => each.rates)),
+      isTrafficKnown,
+      rates: isTrafficKnown ? reportedRates : unknownRates,
+      hasWrites: (reportedRates.records ?? 0) > 0,
       traffic: nodeSamples.flatMap(each => each.traffic ?? []),
     }
+  }
+
+  /** The sum is unknown if it would lack the traffic of an unresponsive leader. */
+  totalRates(topics: readonly TopicMetadata[]): Rates {
+    const stats = topics.map(topic => this.statsOf(topic))
+    return stats.every(each => each.isTrafficKnown)
+      ? sumRates(stats.map(each => each.rates))
+      : unknownRates
   }
 
   /** The bytes of a topic on one node. */
@@ -400,12 +438,33 @@ export class AuthorizedView {
       : null
   }
 
+  /** True if the topic has had traffic, but the limit on charts left it without a history. */
+  isHistoryDropped(topic: TopicMetadata): boolean {
+    return this.#sampler.topicHistory(topic.topicId, topic.name ?? '') === 'dropped'
+  }
+
+  /** The series are empty if there was no traffic, and have only nulls if they were dropped. */
   topicRateSeries(topic: TopicMetadata, spanMs: number, countMax: number): RateSeries {
-    return toRateSeries(
-      this.#sampler.topicHistory(topic.topicId, topic.name ?? ''),
-      spanMs,
-      countMax,
-    )
+    const history = this.#sampler.topicHistory(topic.topicId, topic.name ?? '')
+    return history === 'dropped' ? unknownSeries : toRateSeries(history, spanMs, countMax)
+  }
+
+  /** Returns the records per second of all `topics`, with a gap wherever one of them has a gap. */
+  totalRecordSeries(topics: readonly TopicMetadata[], spanMs: number): Points {
+    const count = Math.ceil(spanMs / seriesStepMs)
+    const series = topics.map(topic => this.topicRateSeries(topic, spanMs, count).records)
+    const parts = series.filter(points => points.length > 0)
+    if (parts.length < series.length) parts.push(this.#sampler.idleSeries.points(spanMs, count))
+    return Array.from({ length: count }, (_, slot) => {
+      let total = 0
+      for (const points of parts) {
+        // The series end at the same time, but may differ in length.
+        const value = points.at(slot - count) ?? null
+        if (value === null) return null
+        total += value
+      }
+      return total
+    })
   }
 
   nodeRateSeries(nodeId: NodeId, spanMs: number, countMax: number): RateSeries {
@@ -416,6 +475,9 @@ export class AuthorizedView {
     )
   }
 }
+
+const gap: Points = [null, null]
+const unknownSeries: RateSeries = { records: gap, bytesIn: gap, bytesOut: gap }
 
 const toRateSeries = (
   curves: RateHistory | undefined,

@@ -84,6 +84,8 @@ export type Assets = ReadonlyMap<string, Asset>
 /** The environment of the console: embedded in a node's worker, or standalone. */
 export interface ConsoleEnvironment {
   readonly settings: ConsoleSettings
+  /** See `Scope.memoryBytes`. */
+  readonly memoryBytes?: number | undefined
   readonly policy: AuthPolicy
   readonly sessionStore: SessionStore
   /** Called after each change to the session store, so that the caller can persist it. */

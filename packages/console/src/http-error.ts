@@ -1,6 +1,11 @@
 /** Maps errors to the HTTP error responses of the console's API. */
 import { ResponseError } from '@trimaran/admin/client'
-import { ClientError, ConnectionError, RetriableError } from '@trimaran/client/errors'
+import {
+  ClientError,
+  ConnectionError,
+  RetriableError,
+  UnsupportedApiError,
+} from '@trimaran/client/errors'
 import { CliError } from '@trimaran/common/tool'
 import { errorCodes } from '@trimaran/protocol'
 import { type Permission, permissionText, type ResourceType } from './permissions.ts'
@@ -60,6 +65,22 @@ const notFoundCodes: ReadonlySet<number> = new Set([
   errorCodes.GROUP_ID_NOT_FOUND,
   errorCodes.TRANSACTIONAL_ID_NOT_FOUND,
 ])
+
+/** A broker can return these after it has appended the change to a log. */
+const uncertainCodes: ReadonlySet<number | undefined> = new Set([
+  errorCodes.REQUEST_TIMED_OUT,
+  errorCodes.NOT_CONTROLLER,
+  errorCodes.NOT_COORDINATOR,
+  errorCodes.COORDINATOR_NOT_AVAILABLE,
+  errorCodes.NOT_ENOUGH_REPLICAS_AFTER_APPEND,
+])
+
+/** True if a request has failed for lack of a node or a quorum, and was not simply rejected. */
+export const isOutage = (error: unknown): error is Error =>
+  (error instanceof ConnectionError && !(error instanceof UnsupportedApiError)) ||
+  (error instanceof RetriableError && error.retriable) ||
+  (error instanceof ClientError && error.problem.kind === 'unreachable') ||
+  (error instanceof CliError && uncertainCodes.has(error.details?.errorCode))
 
 function toHttpStatus(error: Error): number {
   if (error instanceof ResponseError) return notFoundCodes.has(error.status.errorCode) ? 404 : 400

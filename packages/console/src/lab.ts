@@ -42,8 +42,8 @@ export interface LessonState {
   readonly text: string
   /** Null at the end. */
   readonly button: string | null
-  /** When the lesson started, so that the page can show the events since then. */
-  readonly sinceMs: number
+  /** The event of the lesson's last fault, whose effects the Why screen shows. */
+  readonly eventId: string | null
 }
 
 export interface LabState {
@@ -59,6 +59,8 @@ export interface LabState {
   readonly tally: DeliveryCounts
   readonly lessons: readonly string[]
   readonly lesson: LessonState | null
+  /** Why the last lesson ended early. The next lesson or `revertFaults` clears it. */
+  readonly interruption: string | null
   /** The operation in progress. The lab runs one at a time. */
   readonly busyWith: string | null
   /** The error of the last operation, if it failed. */

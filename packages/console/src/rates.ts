@@ -14,6 +14,12 @@ export interface NodeRates {
   readonly topics: ReadonlyMap<string, Rates>
 }
 
+/** Rates are averaged over up to this long. */
+export const rateSpanMs = 5500
+
+export const hasTraffic = (rates: Rates): boolean =>
+  Object.values(rates).some(rate => rate !== null && rate > 0)
+
 export const unknownRates: Rates = { records: null, bytesIn: null, bytesOut: null }
 const zeroRates: Rates = { records: 0, bytesIn: 0, bytesOut: 0 }
 

@@ -49,6 +49,8 @@ export interface Scope {
   /** Aborted when the scope is closed. */
   readonly signal: AbortSignal
   readonly settings: ConsoleSettings
+  /** The console's share of its node's memory limit, if there is one. */
+  readonly memoryBytes?: number | undefined
   /** False for other Kafka implementations, which lack DescribeEvents and DescribeNode. */
   isTrimaran(): Promise<boolean>
   /** Events from outside the nodes, such as faults injected by the lab. */

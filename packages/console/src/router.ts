@@ -4,6 +4,7 @@
  */
 import type { ClusterClient } from '@trimaran/client'
 import { productVersion } from '@trimaran/common/tool'
+import { explainActionFailure } from './action-failure.ts'
 import {
   jsonResponse,
   jsonText,
@@ -297,6 +298,7 @@ export class Router {
     // A started action continues after the client disconnects, to avoid a partial change.
     const signal = body.preview ? call.signal : new AbortController().signal
     const context = this.#createRequestContext(identity, client, signal)
+    let hasStarted = false
     try {
       const preview = await route.preview(context, input)
       if (body.preview)
@@ -311,7 +313,12 @@ export class Router {
           409,
           `This cannot be undone. Confirm it with the name ${preview.confirm}.`,
         )
+      hasStarted = true
       return await route.run(context, input, preview)
+    } catch (error) {
+      // The action's client would retry for another 30 s.
+      const { client: reader } = this.#scopes.forUser(identity)
+      throw await explainActionFailure({ ...context, client: reader }, error, hasStarted)
     } finally {
       void client.close()
     }

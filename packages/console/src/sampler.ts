@@ -22,9 +22,18 @@ import {
 } from '@trimaran/client'
 import type { NodeId } from '@trimaran/common'
 import { apis } from '@trimaran/protocol'
+import { historyFraction } from './history-budget.ts'
+import { LeaderWatch, topicsWithLostTraffic } from './leader-reports.ts'
 import { TimeSeries, seriesStepMs } from './time-series.ts'
 import { sampleBroker, sampleNode, type NodeSample } from './node-sample.ts'
-import { computeRates, sumRates, type NodeRates, type Rates } from './rates.ts'
+import {
+  computeRates,
+  hasTraffic,
+  rateSpanMs,
+  sumRates,
+  type NodeRates,
+  type Rates,
+} from './rates.ts'
 import type { Scope } from './route.ts'
 
 const activeIntervalMs = 1000
@@ -40,11 +49,10 @@ export const sampleAgeMaxMs = 2500
  * expensive.
  */
 const brokerIntervalMs = 4500
-/** Rates are averaged over up to this long. */
-const rateSpanMs = 5500
 const quorumTimeoutMs = 400
 /**
- * The maximum number of topics with traffic history. At three time series each, this uses 17 MB.
+ * The maximum number of topics with traffic history. At three time series each, this uses 17 MB. A
+ * small memory share lowers it.
  */
 const topicHistoriesMax = 2000
 
@@ -82,9 +90,17 @@ export const createSampler = (scope: Scope): Sampler => new Sampler(scope)
 export class Sampler {
   /** When sampling started. */
   readonly sinceMs = Date.now()
+  /**
+   * The history that all topics share until they have traffic: zero, with a gap wherever some
+   * traffic may have gone unreported. Tracking that for each idle topic would take too much memory.
+   */
+  readonly idleSeries = new TimeSeries()
   readonly #scope: Scope
+  readonly #leaders: LeaderWatch
   readonly #nodeHistories = new Map<NodeId, RateHistory>()
   readonly #topicHistories = new Map<string, RateHistory>()
+  /** The topics whose traffic began when no more histories were allowed. */
+  readonly #droppedTopics = new Set<string>()
   readonly #recentSamples = new Map<NodeId, readonly NodeSample[]>()
   /** The last response of each node, even if it arrived between two rounds. */
   readonly #responses = new Map<NodeId, SampledNode>()
@@ -95,9 +111,11 @@ export class Sampler {
   #startedMs = -Infinity
   #requestedMs = -Infinity
   #isQuorumRequestPending = false
+  #lastQuorum: { readonly quorum: Quorum | null; readonly receivedMs: number } | null = null
 
   constructor(scope: Scope) {
     this.#scope = scope
+    this.#leaders = new LeaderWatch(scope.client)
     void this.#run()
   }
 
@@ -114,8 +132,9 @@ export class Sampler {
   }
 
   /** Returns undefined for a topic that has had no traffic. */
-  topicHistory(topicId: string, name: string): RateHistory | undefined {
-    return this.#topicHistories.get(`${topicId} ${name}`)
+  topicHistory(topicId: string, name: string): RateHistory | 'dropped' | undefined {
+    const key = `${topicId} ${name}`
+    return this.#droppedTopics.has(key) ? 'dropped' : this.#topicHistories.get(key)
   }
 
   async #run(): Promise<void> {
@@ -151,11 +170,7 @@ export class Sampler {
       nodes.set(nodeId, node)
     }
     const timeMs = Date.now()
-    this.#recordRates(
-      timeMs,
-      new Map([...nodes].filter(([, node]) => !node.isUnresponsive)),
-      brokers,
-    )
+    this.#recordRates(timeMs, nodes, brokers)
     const stale = staleNodes(current, this.#lastSample?.nodes ?? current)
     const quorum = await this.#describeQuorumIfNeeded(current, busy)
     const sample = { timeMs, brokers, nodes, unresponsive, busy, stale, quorum }
@@ -239,7 +254,7 @@ export class Sampler {
 
   /**
    * DescribeQuorum blocks while there is no quorum, so it uses a separate connection and a short
-   * timeout.
+   * wait. An overloaded node responds later than that, so the next rounds use its response.
    */
   async #describeQuorumIfNeeded(
     answers: ReadonlyMap<NodeId, SampledNode>,
@@ -250,52 +265,67 @@ export class Sampler {
     const isUnnecessary =
       views.some(view => view.role === 'leader') ||
       (views.length > 0 && views.every(view => view.leaderId < 0))
-    if (nodeId === undefined || isUnnecessary || this.#isQuorumRequestPending) return null
+    if (nodeId === undefined || isUnnecessary) return null
+    if (!this.#isQuorumRequestPending)
+      await Promise.race([
+        this.#requestQuorum(nodeId),
+        sleep(quorumTimeoutMs, null, { ref: false }),
+      ])
+    const last = this.#lastQuorum
+    return last !== null && Date.now() - last.receivedMs < sampleAgeMaxMs ? last.quorum : null
+  }
+
+  async #requestQuorum(nodeId: NodeId): Promise<void> {
     this.#isQuorumRequestPending = true
-    const pendingQuorum = this.#scope.client
+    // After a failure, the quorum is shown as unknown.
+    const quorum = await this.#scope.client
       .broker(nodeId)
       .then(broker =>
         broker.versionOf(apis.describeQuorum) === null ? null : describeQuorum(broker),
       )
       .catch(() => null)
-      .finally(() => (this.#isQuorumRequestPending = false))
-    return Promise.race([pendingQuorum, sleep(quorumTimeoutMs, null, { ref: false })])
+    this.#lastQuorum = { quorum, receivedMs: Date.now() }
+    this.#isQuorumRequestPending = false
   }
 
-  #recordRates(
-    timeMs: number,
-    answers: ReadonlyMap<NodeId, SampledNode>,
-    brokers: readonly RegisteredBroker[],
-  ): void {
+  #recordRates(timeMs: number, nodes: Sample['nodes'], brokers: readonly RegisteredBroker[]): void {
+    const answers = new Map([...nodes].filter(([, node]) => !node.isUnresponsive))
+    for (const histories of [this.#nodeHistories, this.#topicHistories])
+      for (const history of histories.values())
+        for (const series of Object.values(history)) series.advanceTo(timeMs)
+    // Until a node is fenced, it may lead partitions.
+    const isComplete = brokers.every(({ nodeId, isFenced }) => isFenced || answers.has(nodeId))
+    const reported = isComplete ? null : this.#leaders.reportedTopics(new Set(answers.keys()))
+    const lost = topicsWithLostTraffic(nodes.values(), timeMs)
     const byTopic = new Map<string, Rates[]>()
-    // A busy node's outdated rates leave a gap in its charts and in those of its topics.
-    const outdatedTopics = new Set<string>()
+    const unknownTopics = new Set<string>()
     for (const [nodeId, { rates, topics, timeMs: respondedMs }] of answers) {
+      // A busy node's outdated rates leave a gap in its charts and in those of its topics.
       const isOutdated = timeMs - respondedMs > rateSpanMs
       if (!isOutdated) appendRates(this.#nodeHistories, nodeId, timeMs, rates.all)
       for (const [name, each] of rates.topics) {
         const key = `${topics.get(name)?.topicId} ${name}`
         byTopic.set(key, [...(byTopic.get(key) ?? []), each])
-        if (isOutdated) outdatedTopics.add(key)
+        if (isOutdated || lost.has(name) || reported?.has(name) === false) unknownTopics.add(key)
       }
     }
+    this.idleSeries.add(timeMs, isComplete && unknownTopics.size === 0 ? 0 : Number.NaN)
     if (answers.size === 0) return
-    for (const key of this.#topicHistories.keys())
-      if (!byTopic.has(key)) this.#topicHistories.delete(key)
+    for (const keys of [this.#topicHistories, this.#droppedTopics])
+      for (const key of keys.keys()) if (!byTopic.has(key)) keys.delete(key)
     for (const byNode of [this.#nodeHistories, this.#recentSamples, this.#responses])
       for (const id of byNode.keys())
         if (!brokers.some(each => each.nodeId === id)) byNode.delete(id)
     for (const [key, parts] of byTopic) {
-      if (outdatedTopics.has(key)) continue
+      if (unknownTopics.has(key) || this.#droppedTopics.has(key)) continue
       const rates = sumRates(parts)
-      const hasTraffic = Object.values(rates).some(rate => rate !== null && rate > 0)
-      if (
-        hasTraffic &&
-        !this.#topicHistories.has(key) &&
-        this.#topicHistories.size < topicHistoriesMax
-      ) {
+      if (hasTraffic(rates) && !this.#topicHistories.has(key)) {
+        if (this.#topicHistories.size >= topicHistoriesMax * historyFraction(this.#scope)) {
+          this.#droppedTopics.add(key)
+          continue
+        }
         const createSeries = (rate: number | null): TimeSeries =>
-          rate === null ? new TimeSeries() : new TimeSeries().backfillZeros(this.sinceMs, timeMs)
+          rate === null ? new TimeSeries() : this.idleSeries.copy()
         this.#topicHistories.set(key, {
           records: createSeries(rates.records),
           bytesIn: createSeries(rates.bytesIn),

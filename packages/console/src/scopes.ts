@@ -30,6 +30,7 @@ export const createClient = (
 export class OpenScope implements Scope {
   readonly client: ClusterClient
   readonly settings: Scope['settings']
+  readonly memoryBytes: Scope['memoryBytes']
   readonly extraEvents: Scope['extraEvents']
   readonly #closed = new AbortController()
   readonly #instances = new Map<unknown, unknown>()
@@ -38,6 +39,7 @@ export class OpenScope implements Scope {
   constructor(environment: ConsoleEnvironment, identity: Identity) {
     this.client = createClient(environment, identity)
     this.settings = environment.settings
+    this.memoryBytes = environment.memoryBytes
     this.extraEvents = environment.extraEvents ?? (() => [])
   }
 

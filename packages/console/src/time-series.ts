@@ -12,35 +12,37 @@ export class TimeSeries {
   /** The number of values averaged into the newest slot. */
   #count = 0
 
-  /**
-   * Backfills zeros from `fromMs` to `toMs`, for a series that was not tracked while it was idle.
-   */
-  backfillZeros(fromMs: number, toMs: number): this {
-    for (
-      let timeMs = Math.max(fromMs, toMs - slotCount * seriesStepMs);
-      timeMs < toMs - seriesStepMs;
-      timeMs += seriesStepMs
-    )
-      this.add(timeMs, 0)
-    return this
+  /** Returns a copy in which the next value replaces those of the newest step. */
+  copy(): TimeSeries {
+    const copy = new TimeSeries()
+    copy.#slots.set(this.#slots)
+    copy.#firstStep = this.#firstStep
+    copy.#lastStep = this.#lastStep
+    return copy
   }
 
+  /** Extends the series to `timeMs` with a gap, since charts draw the last point as now. */
+  advanceTo(timeMs: number): void {
+    const step = Math.floor(timeMs / seriesStepMs)
+    if (step <= this.#lastStep) return
+    for (let gap = Math.max(this.#lastStep + 1, step - slotCount + 1); gap <= step; gap++)
+      this.#slots[gap % slotCount] = Number.NaN
+    this.#lastStep = step
+    this.#count = 0
+  }
+
+  /** NaN makes the whole step a gap. */
   add(timeMs: number, value: number): void {
-    const step = Math.max(this.#lastStep, Math.floor(timeMs / seriesStepMs))
+    this.advanceTo(timeMs)
+    const step = this.#lastStep
     if (this.#firstStep < 0) this.#firstStep = step
-    if (step > this.#lastStep) {
-      for (let gap = Math.max(this.#lastStep + 1, step - slotCount); gap < step; gap++)
-        this.#slots[gap % slotCount] = Number.NaN
-      this.#lastStep = step
-      this.#count = 0
-    }
     const mean = this.#count === 0 ? 0 : (this.#slots[step % slotCount] as number)
     this.#slots[step % slotCount] = mean + (value - mean) / ++this.#count
   }
 
   /**
    * Averages the last `spanMs` into at most `countMax` points. A series with less history returns
-   * fewer.
+   * fewer, and one without a value in that time returns none.
    */
   points(spanMs: number, countMax: number): Points {
     if (this.#firstStep < 0) return []
@@ -52,7 +54,8 @@ export class TimeSeries {
     const count = Math.min(stepCount, countMax)
     const edge = (at: number): number =>
       this.#lastStep + 1 - stepCount + Math.floor((at * stepCount) / count)
-    return Array.from({ length: count }, (_, at) => this.#mean(edge(at), edge(at + 1)))
+    const points = Array.from({ length: count }, (_, at) => this.#mean(edge(at), edge(at + 1)))
+    return points.every(point => point === null) ? [] : points
   }
 
   #mean(fromStep: number, toStep: number): number | null {

@@ -20,8 +20,8 @@ export const buildTrafficCharts = (
 /** One of Kafka's BrokerTopicMetrics meters, summed over nodes. */
 export interface MeterRow {
   readonly name: keyof Traffic
-  /** The count since each node started. */
-  readonly count: number
+  /** The count since each node started; null if the report of a leader is missing. */
+  readonly count: number | null
   /** The per-second averages over 1, 5 and 15 minutes; null if a node does not report them. */
   readonly rates: readonly (number | null)[]
 }
@@ -35,12 +35,13 @@ const names = [
   'failedFetchRequests',
 ] as const
 
-export const buildMeterRows = (parts: readonly Traffic[]): MeterRow[] =>
+export const buildMeterRows = (parts: readonly Traffic[], isComplete = true): MeterRow[] =>
   names.map(name => {
     const used = parts.map(part => part[name]).filter(meter => meter.count > 0)
     const rateAt = (at: number): number | null =>
-      used.some(meter => meter.rates.length === 0)
+      !isComplete || used.some(meter => meter.rates.length === 0)
         ? null
         : sum(used.map(meter => meter.rates[at] ?? 0))
-    return { name, count: sum(used.map(meter => meter.count)), rates: [0, 1, 2].map(rateAt) }
+    const count = isComplete ? sum(used.map(meter => meter.count)) : null
+    return { name, count, rates: [0, 1, 2].map(rateAt) }
   })

@@ -1,5 +1,6 @@
 import { connect } from 'node:net'
 import { Duplex } from 'node:stream'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { describeEvents } from '@trimaran/admin/events'
 import { ClusterClient } from '@trimaran/client'
 import {
@@ -25,9 +26,10 @@ function isListing(api, frame: Buffer): boolean {
 
 /**
  * Starts a cluster and its console. `hold` makes the nodes busy: it delays the listings of one API,
- * and the later requests of their connections, until `release`.
+ * and the later requests of their connections, until `release`. `quorumLatencyMs` delays every
+ * DescribeQuorum request.
  */
-async function startConsole() {
+async function startConsole({ quorumLatencyMs = 0 } = {}) {
   const cluster = await start({ config: { 'broker.session.timeout.ms': 60_000 } })
   await cluster.createTopic({ name: 'orders', partitions: 1 })
   await produceSomewhere(cluster, 'orders', 0, 'one')
@@ -45,7 +47,9 @@ async function startConsole() {
           bytes.writeInt32BE(frame.length)
           const isHeld = held !== null && isListing(held.api, frame)
           if (isHeld) held.ports.push(port)
-          sent = Promise.all([sent, isHeld && held.released]).then(() => void socket.write(bytes))
+          const isSlow = decodeRequestHeader(new Reader(frame)).apiKey === apis.describeQuorum.key
+          const delays = [sent, isHeld && held.released, isSlow && sleep(quorumLatencyMs)]
+          sent = Promise.all(delays).then(() => void socket.write(bytes))
         }
         done()
       },
@@ -127,8 +131,9 @@ test("topic lists wait for one slow listing, which does not delay a topic's page
   await expect
     .poll(() => api.request('topic?topic=orders'), waitOptions)
     .toMatchObject({ sampledMs: expect.toSatisfy(ms => ms > heldMs + 4000), silent: [] })
-  // The background sampler of consumer groups may have sent a listing too.
-  expect(ports.length).toBeLessThanOrEqual(2)
+  // The sampler of consumer groups may have sent a listing too. So may the sampler of nodes, if a
+  // busy machine made one of them miss a round.
+  expect(ports.length).toBeLessThanOrEqual(3)
   release()
   expect((await first).sampledMs).toBeGreaterThan(heldMs + 4000)
   for (const { rows } of await Promise.all(later))
@@ -146,6 +151,24 @@ test('the partition table does not wait behind the listings of a health check', 
   ])
   release()
   expect((await overview).verdict.rule).toBe('well')
+})
+
+test('while all nodes are overloaded, the overview has the quorum and the current ISRs', async () => {
+  const { cluster, api, hold } = await startConsole({ quorumLatencyMs: 600 })
+  const { leaderId } = cluster.node(1).raft.status
+  const { release } = hold(privateApis.describeNode)
+  await expect.poll(async () => (await api.request('nodes')).busy, waitOptions).toHaveLength(3)
+  await expect.poll(() => api.request('nodes'), waitOptions).toMatchObject({ quorum: { leaderId } })
+  const complete = api.request('overview')
+  await cluster.createTopic({ name: 'refunds' })
+  await cluster.stop([2, 3].find(id => id !== leaderId))
+  const state = { health: expect.stringMatching(/lacking|noSpare/) }
+  const topics = { rows: [{ state }, { state }] }
+  await expect
+    .poll(() => api.request('overview/cluster'), waitOptions)
+    .toMatchObject({ topics, quorum: { leaderId } })
+  release()
+  expect(await complete).toMatchObject({ topics })
 })
 
 // With --login, the sampler uses the user's client.

@@ -26,14 +26,16 @@ const groupOf = (partitions: object[], more = {}) => ({
   ...more,
 })
 
-/** Samples a group every 3 s, and returns its final outlook. */
-function outlookAfter(seconds: number, placesAt: (second: number) => object[], more = {}) {
+/** Samples a group every 3 s, and returns its final row. */
+function rowAfter(seconds: number, placesAt: (second: number) => object[], more = {}) {
   const watch = new GroupMonitor()
   for (let second = 0; second <= seconds; second += 3)
     watch.history.record([groupOf(placesAt(second), more)], second * 1000)
   const reading = new GroupLagView({}, watch, { atMs: seconds * 1000, topics: [] })
-  return reading.buildRow(groupOf(placesAt(seconds), more)).outlook
+  return reading.buildRow(groupOf(placesAt(seconds), more))
 }
+
+const outlookAfter = (...args: Parameters<typeof rowAfter>) => rowAfter(...args).outlook
 
 test('the outlook follows the lag of the last minute', () => {
   const outlookOf = (read: number, written: number) =>
@@ -74,8 +76,57 @@ test('a group is not stuck without members, after an idle period, or at an open 
 
 test('without members, an offset reset is not consumption, but repeated commits are', () => {
   const empty = { members: [], state: 'Empty' }
-  expect(outlookAfter(30, second => [place(second < 15 ? 0 : 50, 50)], empty).kind).toBe('idle')
+  expect(rowAfter(30, second => [place(second < 15 ? 0 : 50, 50)], empty)).toMatchObject({
+    outlook: { kind: 'idle' },
+    readPerSecond: 0,
+  })
   expect(outlookAfter(30, second => [place(second, second)], empty).kind).toBe('keepsUp')
+})
+
+/** What a snapshot holds for a partition whose leader does not respond. */
+const offline = { partition: 1, start: null, stable: null, end: null }
+
+test('the consume rate is still measured while a partition is offline', () => {
+  for (const offset of [7, null]) {
+    const placesAt = (second: number) => [
+      place(10 * second, 10 * second),
+      place(offset, 5000, second < 90 ? { partition: 1, start: 4000 } : offline),
+    ]
+    for (const seconds of [120, 180]) {
+      const row = rowAfter(seconds, placesAt, { members: [], state: 'Empty' })
+      expect(row).toMatchObject({ lag: null, outlook: { kind: 'unknown' } })
+      expect(row.readPerSecond).toBeCloseTo(10)
+    }
+  }
+})
+
+test('a lag curve has a gap where the lag was unknown, and no trend is based on the gap', () => {
+  const placesAt = (second: number) => [
+    place(0, 5, { topic: 'refunds' }),
+    place(second, 1000 + second, second >= 30 && second < 90 ? offline : { partition: 1 }),
+  ]
+  const history = new LagHistory()
+  const lagsAt = (second: number) =>
+    history
+      .curve('billing', ['orders', 'refunds'], second * 1000, historyMs, 3)
+      .points.map(each => each.lag)
+  const record = (from: number, to: number) => {
+    for (let second = from; second <= to; second += 3)
+      history.record([groupOf(placesAt(second))], second * 1000)
+  }
+  record(0, 48)
+  expect(lagsAt(48)).toEqual([1005, 1005, null])
+  record(51, 120)
+  expect(lagsAt(120)).toEqual([1005, null, 1005])
+  expect(outlookAfter(93, second => placesAt(second).slice(1))).toEqual({ kind: 'behind' })
+})
+
+test('the time lag of a group is unknown while one of its partitions is offline', async () => {
+  const snapshot = { atMs: 5000, topics: [], round: leaderWith(10, 'none') }
+  const view = new GroupLagView({}, new GroupMonitor(), snapshot)
+  await view.fetchTimeLags([groupOf([place(0, 2)])], 1)
+  expect(view.buildRow(groupOf([place(0, 2)])).behindMs).toBe(4000)
+  expect(view.buildRow(groupOf([place(0, 2), place(0, 9, offline)])).behindMs).toBeNull()
 })
 
 test('a lag curve includes only the requested topics', () => {

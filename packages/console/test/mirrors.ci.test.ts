@@ -95,4 +95,5 @@ test('an interrupted cutover is the verdict, and its topic is listed first', asy
     topics: { rows },
   })
   expect(await api.request('topics')).toMatchObject({ rows })
+  expect(await api.request('topics?filter=interrupted')).toMatchObject({ rows: [rows[0]] })
 })

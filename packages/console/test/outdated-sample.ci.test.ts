@@ -37,6 +37,28 @@ test.each([
 })
 
 test.each([
+  ['is unknown if the sample predates a failover', false, [2], null],
+  ['is known once the sample includes the failover', true, [2], 78],
+  ['is known if only a follower is unresponsive', false, [], 78],
+])('a record count %s', (_, isFenced, offlineReplicas, records) => {
+  const reported = { topicId: 'id', leaderRecords: 78, underMinIsr: [], addingReplicas: [] }
+  const node = {
+    isUnresponsive: false,
+    rates: { topics: new Map([['orders', {}]]) },
+    topics: new Map([['orders', reported]]),
+  }
+  const brokers = [broker, { ...broker, nodeId: 2, isFenced }]
+  const view = new AuthorizedView(
+    {},
+    { brokers, nodes: new Map([[1, node]]), unresponsive: [2] },
+    { metadata: { topics: [] } },
+    new Map(),
+  )
+  const partitions = [{ leaderId: 1, replicaNodes: [2, 1], isrNodes: [1], offlineReplicas }]
+  expect(view.statsOf({ name: 'orders', topicId: 'id', partitions }).records).toBe(records)
+})
+
+test.each([
   ['busy', async () => {}],
   ['unresponsive', () => Promise.reject(new ConnectionError('the probe timed out'))],
 ])('a probe decides that a node is %s when its request times out', async (state, probe) => {

@@ -1,6 +1,7 @@
 import { type LocalCluster, startCluster } from 'trimaran'
-import { afterAll, beforeAll, expect, test } from 'vitest'
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest'
 import { testConsole } from '@trimaran/test-support/console/console-api'
+import { AuthorizedView } from '../src/authorized-view.ts'
 
 let cluster: LocalCluster
 beforeAll(async () => {
@@ -50,6 +51,23 @@ test.each([
 ])('%s is rejected', async (path, error) => {
   const { api } = await open()
   expect(await api.request(path)).toEqual({ status: 400, error })
+})
+
+test('Overview computes statistics once per topic, and charts only for the topics that it shows', async () => {
+  const { api } = await open()
+  const names = ['extra-1', 'extra-2', 'extra-3']
+  for (const name of names) await cluster.createTopic({ name, partitions: 1 })
+  await expect
+    .poll(async () => (await api.request('overview/cluster')).topics.total, waitOptions)
+    .toBe(7)
+  const charts = vi.spyOn(AuthorizedView.prototype, 'topicRateSeries')
+  const stats = vi.spyOn(AuthorizedView.prototype, 'statsOf')
+  onTestFinished(() => void vi.restoreAllMocks())
+  expect((await api.request('overview/cluster')).topics.rows).toHaveLength(5)
+  expect(charts).toHaveBeenCalledTimes(5)
+  const topicCount = new Set(stats.mock.calls.map(([topic]) => topic.name)).size
+  expect(new Set(stats.mock.results.map(({ value }) => value)).size).toBe(topicCount)
+  for (const name of names) await cluster.deleteTopic(name)
 })
 
 test('after a kill, Overview lists the least healthy topic first, and Why opens on the current incident', async () => {

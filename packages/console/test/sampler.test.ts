@@ -23,6 +23,19 @@ test('a curve averages each step, shows gaps, and forgets what is older than an 
   expect(curve.points(hourMs, 2)).toEqual([null, 7])
 })
 
+test('a curve that gets no more values ends with a gap, and continues after it', () => {
+  const curve = new TimeSeries()
+  curve.advanceTo(5000)
+  expect(curve.points(hourMs, 100)).toEqual([])
+  curve.add(10_000, 3)
+  curve.advanceTo(20_000)
+  expect(curve.points(hourMs, 100)).toEqual([3, null, null])
+  curve.add(21_000, 5)
+  expect(curve.points(hourMs, 100)).toEqual([3, null, 5])
+  curve.advanceTo(2 * hourMs)
+  expect(curve.points(hourMs, 100)).toEqual([])
+})
+
 test("a restarted node's rates do not use the counters of its previous process", () => {
   const sample = (timeMs: number, uptimeMs: number, count: number) => {
     const meter = { count, rates: [] }

@@ -23,6 +23,7 @@ import {
 import { type AclWording, checkNewAcl, describeStoredAclMistake } from '@trimaran/admin/name-checks'
 import type { ClusterClient } from '@trimaran/client'
 import { printableShellQuote } from '@trimaran/common/printable'
+import { mistakeLabel, tableFilter } from '@trimaran/common/table-filter'
 import { pluralize } from '@trimaran/diagnostics/format'
 import {
   type Acl,
@@ -41,6 +42,7 @@ import { connectionArgs, equivalentCommand, type CommandOptions } from '../equiv
 import { HttpError } from '../http-error.ts'
 import type { Permission } from '../permissions.ts'
 import { action, get, type RequestContext } from '../route.ts'
+import { similarAclNameWarnings } from './similar-names.ts'
 
 const typeCodes = {
   topic: resourceTypes.topic,
@@ -199,6 +201,7 @@ const createAcl = action({
       sentences: acls.map(acl => `${aclSentence(acl)}.`),
       warnings: [
         ...new Set(mistakes.map(mistake => `This ACL is unlikely to match: ${mistake}.`)),
+        ...(await similarAclNameWarnings(context, input.principal, toAclResource(input))),
         ...(await sideEffectWarnings(context, before, [...before, ...acls], toAclResource(input))),
       ],
       command: equivalentCommand(
@@ -275,19 +278,20 @@ const deleteAcl = action({
 
 const describesCluster = (): readonly Permission[] => [['describe', 'cluster']]
 
-/** True if every word is in the ACL's text, or in what the table shows for it. */
-function matchesSearch(acl: Acl, words: readonly string[]): boolean {
-  if (words.length === 0) return true
-  const shown = [
-    aclText(acl),
-    aclJson(acl).patternType,
-    acl.principal === 'User:*' ? 'all users' : '',
-    acl.host === '*' ? 'any' : '',
-    describeStoredAclMistake(acl, wording) === null ? '' : 'unlikely to match',
-  ]
-    .join('\n')
-    .toLowerCase()
-  return words.every(word => shown.includes(word))
+function filterAcls(all: readonly Acl[], search: string): readonly Acl[] {
+  if (search === '') return all
+  const matches = tableFilter(search)
+  return all.filter(acl =>
+    matches(
+      [aclText(acl)],
+      [
+        aclJson(acl).patternType,
+        acl.principal === 'User:*' ? 'all users' : null,
+        acl.host === '*' ? 'any' : null,
+        mistakeLabel(describeStoredAclMistake(acl, wording)),
+      ],
+    ),
+  )
 }
 
 const acls = get({
@@ -311,10 +315,8 @@ const acls = get({
           }
     const found = isEnabled ? await describeAcls(client, [filter]) : []
     const principals = user === undefined ? null : [toUserPrincipal(user), 'User:*']
-    const words = search.toLowerCase().match(/\S+/g) ?? []
-    const matching = found
-      .filter(acl => principals?.includes(acl.principal) ?? true)
-      .filter(acl => matchesSearch(acl, words))
+    const applicable = found.filter(acl => principals?.includes(acl.principal) ?? true)
+    const matching = filterAcls(applicable, search)
     const { rows, ...position } = paginate(matching, page)
     return {
       rows: rows.map(acl => aclJson(acl) as Input<typeof deleteFields>),
@@ -364,6 +366,7 @@ const check = get({
         return { operation: formatOperation(operation), isAllowed, reason: decisionText(decision) }
       }),
       warnings: [
+        ...(await similarAclNameWarnings(context, principal, resource)),
         settings.isHidden &&
           'You cannot read super.users and allow.everyone.if.no.acl.found on this node, so only ACLs were evaluated.',
         host === '' &&

@@ -11,8 +11,9 @@ import {
 } from '@trimaran/admin/quotas'
 import { printableShellQuote } from '@trimaran/common/printable'
 import { quotaKinds, quotaQuantity } from '@trimaran/common/setting-units'
-import { abbreviatedList } from '@trimaran/diagnostics/format'
-import { equivalentCommand } from '../equivalent-command.ts'
+import { mistakeLabel, tableFilter } from '@trimaran/common/table-filter'
+import { abbreviatedList, formatSize } from '@trimaran/diagnostics/format'
+import { connectionArgs, equivalentCommand } from '../equivalent-command.ts'
 import {
   listOf,
   mapOf,
@@ -27,6 +28,7 @@ import {
 } from '../input.ts'
 import { HttpError } from '../http-error.ts'
 import { action, get, type RequestContext } from '../route.ts'
+import { similarUserWarnings } from './similar-names.ts'
 
 /** Null selects the default entity, which applies to all clients without their own quota. */
 const name = optional(nullable(text({ mayBeEmpty: true })))
@@ -63,7 +65,7 @@ function deleteCommand(context: RequestContext, entity: QuotaEntity, keys: strin
   if (!isReadDifferentlyByCli(entity))
     return equivalentCommand(context, 'quotas delete', keys, toCliOptions(entity))
   const args = [
-    ['--bootstrap-server', context.settings.bootstrapServers],
+    connectionArgs(context.settings, '--bootstrap-server'),
     ['--alter', '--delete-config', keys.join()],
     ...toQuotaFilter(entity).map(([type, entityName]) => [
       '--entity-type',
@@ -72,6 +74,14 @@ function deleteCommand(context: RequestContext, entity: QuotaEntity, keys: strin
     ]),
   ]
   return `trimaran script kafka-configs ${args.flat().map(printableShellQuote).join(' ')}`
+}
+
+/** A byte rate has both forms, because the rounded one shows a mistaken unit but hides a change. */
+function limitText(key: string, value: number): string {
+  const { unit } = quotaQuantity(key)
+  const number = value.toLocaleString('en', { maximumFractionDigits: 6 })
+  if (unit === 'bytes/s') return `${formatSize(value)}/s (${number} bytes per second)`
+  return `${number} ${unit === 'percent' ? '% of a thread' : unit}`
 }
 
 const setQuotas = action({
@@ -97,9 +107,11 @@ const setQuotas = action({
       sentences: [...values].map(([key, value]) => {
         const currentValue = before?.values[key]
         const old =
-          currentValue === undefined ? '' : ` (currently ${currentValue.toLocaleString('en')})`
-        return `Sets ${key} for ${entityText(entity)} to ${value.toLocaleString('en')} per node${old}.`
+          currentValue === undefined ? '' : ` It is currently ${limitText(key, currentValue)}.`
+        return `Sets ${key} for ${entityText(entity)} to ${limitText(key, value)} per node.${old}`
       }),
+      warnings:
+        typeof entity.user === 'string' ? await similarUserWarnings(context, entity.user) : [],
       command: equivalentCommand(context, 'quotas set', settings, toCliOptions(entity)),
     }
   },
@@ -143,15 +155,14 @@ export const quotaRoutes = {
     input: { search: optional(text({ mayBeEmpty: true }), ''), ...paging },
     permissions: () => [['describeConfigs', 'cluster']],
     async handle({ client, denialReason }, { search, ...page }) {
+      const matches = tableFilter(search)
       const rows = (await describeQuotas(client, [], false))
         .flatMap(({ entity, values }) => {
           const mistake = describeQuotaMistake(entity) ?? undefined
           return Object.entries(values).map(([key, value]) => ({ entity, key, value, mistake }))
         })
-        .filter(({ entity, key }) =>
-          [entityText(entity), key, quotaKinds.get(key)?.[0] ?? ''].some(each =>
-            each.toLowerCase().includes(search.toLowerCase()),
-          ),
+        .filter(({ entity, key, mistake }) =>
+          matches([entityText(entity), key], [quotaKinds.get(key)?.[0], mistakeLabel(mistake)]),
         )
       return {
         ...paginate(rows, page),

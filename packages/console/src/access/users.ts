@@ -10,6 +10,7 @@ import {
   setCredential,
 } from '@trimaran/admin/users'
 import { userPrincipal } from '@trimaran/common'
+import { mistakeLabel, tableFilter } from '@trimaran/common/table-filter'
 import { pluralize, abbreviatedList } from '@trimaran/diagnostics/format'
 import { scramMechanisms } from '@trimaran/protocol'
 import { findEntityNameMistake } from '@trimaran/protocol/acl-mistakes'
@@ -43,6 +44,10 @@ const setUser = action({
       throw new HttpError(409, `The user ${name} already exists. Change its password instead.`)
     const disabled = await findDisabledMechanisms(context.client, selectMechanisms(input))
     const unchanged = user?.credentials.filter(each => !mechanisms.includes(each.mechanism)) ?? []
+    const oldPasswordWarning =
+      unchanged.length === 0
+        ? 'Clients with the old password will fail the next time they authenticate. Console sessions end at once.'
+        : `Clients that use ${mechanism} with the old password will fail the next time they authenticate.`
     return {
       sentences: [
         `${name} ${user === undefined ? 'is added with a password for' : 'gets a new password for'} ${abbreviatedList(mechanisms)}.`,
@@ -50,25 +55,25 @@ const setUser = action({
       ],
       warnings: [
         ...(disabled === null ? [] : [disabled.warning]),
-        ...(user === undefined
-          ? []
-          : [
-              'Clients with the old password will fail the next time they authenticate. Console sessions end at once.',
-            ]),
-        ...unchanged.map(each => `The password for ${each.mechanism} is unchanged.`),
+        ...(user === undefined ? [] : [oldPasswordWarning]),
+        ...unchanged.map(
+          each =>
+            `The password for ${each.mechanism} is unchanged, so it stays valid for clients and the console.`,
+        ),
       ],
       command: equivalentCommand(context, 'users set', [name], {
         'password-file': '-',
         mechanism: mechanism === 'both' ? undefined : mechanism,
         iterations: iterations === scramIterations.min ? undefined : iterations,
       }),
+      isNew: user === undefined,
     }
   },
-  async run({ client }, input) {
+  async run({ client }, input, { isNew }) {
     const { name, password = '', iterations } = input
     for (const mechanism of selectMechanisms(input))
       await setCredential(client, name, { mechanism, password, iterations })
-    return { sentence: `Set the password of ${name}.` }
+    return { sentence: isNew ? `Added the user ${name}.` : `Set the password of ${name}.` }
   },
 })
 
@@ -105,13 +110,12 @@ export const userRoutes = {
     permissions: () => [['describe', 'cluster']],
     async handle({ client, denialReason }, { search, ...page }) {
       const users = await describeUsers(client)
+      const matches = tableFilter(search)
       const rows = users
-        .filter(({ name, credentials }) =>
-          [name, ...credentials.map(each => each.mechanism)].some(each =>
-            each.toLowerCase().includes(search.toLowerCase()),
-          ),
-        )
         .map(user => ({ ...user, mistake: findEntityNameMistake(user.name) ?? undefined }))
+        .filter(({ name, credentials, mistake }) =>
+          matches([name, ...credentials.map(each => each.mechanism)], [mistakeLabel(mistake)]),
+        )
       return {
         ...paginate(rows, page),
         /** The reason why the user may not make changes, or null. */

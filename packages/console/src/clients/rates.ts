@@ -1,5 +1,6 @@
 /** The route that shows which clients load a topic or partition. */
 import { describeClientRates, describeGaps, NoClientRatesError } from '@trimaran/admin/client-rates'
+import { tableFilter } from '@trimaran/common/table-filter'
 import { HttpError } from '../http-error.ts'
 import { integer, oneOf, optional, paginate, paging, text } from '../input.ts'
 import { get } from '../route.ts'
@@ -29,11 +30,9 @@ export const clientRates = get({
     } else if (partition !== undefined) throw new HttpError(400, 'partition requires topic.')
     const report = await describeClientRates(client, { topic, partition, order }).catch(rethrow)
     const { clients, ...gaps } = report
-    const searchText = search.toLowerCase()
+    const matches = tableFilter(search)
     const rows = clients.filter(row =>
-      [row.clientId, row.principal, row.address, row.topic].some(name =>
-        name?.toLowerCase().includes(searchText),
-      ),
+      matches([row.clientId, row.principal, row.address, row.topic]),
     )
     return { ...paginate(rows, page), ...gaps, warnings: describeGaps(report) }
   },

@@ -1,5 +1,6 @@
 /** The console's routes for connected clients, producers and transactions. */
 import { describeNodes, type NodeClient } from '@trimaran/admin/nodes'
+import { tableFilter } from '@trimaran/common/table-filter'
 import { oneOf, optional, paginate, paging, text } from '../input.ts'
 import { permissionDenied } from '../http-error.ts'
 import { get } from '../route.ts'
@@ -60,10 +61,10 @@ export const clientRoutes = {
       })
       if ([...nodes.values()].some(({ node }) => node === null))
         throw permissionDenied(['describe', 'cluster'])
-      const searchText = search.toLowerCase()
+      const matches = tableFilter(search)
       const weightOf: (row: ClientRow) => number = weights[order]
       const rows = mergeClients([...nodes].map(([nodeId, { clients }]) => [nodeId, clients]))
-        .filter(row => identityFieldsOf(row).some(name => name.toLowerCase().includes(searchText)))
+        .filter(row => matches(identityFieldsOf(row)))
         .toSorted(
           (a, b) =>
             weightOf(b) - weightOf(a) ||

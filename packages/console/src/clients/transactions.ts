@@ -1,5 +1,4 @@
 /** The console's routes that list producers and transactions, and abort transactions. */
-import { hasAuthorizer } from '@trimaran/admin/acls'
 import { RequestRound } from '@trimaran/admin/request-round'
 import { isHanging, openTransactions, writeAbortMarker } from '@trimaran/admin/partition-producers'
 import { partitionsWithLeaders } from '@trimaran/admin/leader-queries'
@@ -10,24 +9,42 @@ import {
   describeAllTransactions,
 } from '@trimaran/admin/transaction-snapshot'
 import { fenceProducer } from '@trimaran/admin/transactions'
+import type { TopicMetadata } from '@trimaran/client'
 import { toPartitionName, partitionName } from '@trimaran/client/partition-name'
 import { printable } from '@trimaran/common/printable'
+import { tableFilter, transactionStateLabel } from '@trimaran/common/table-filter'
 import { formatDuration, pluralize, abbreviatedList } from '@trimaran/diagnostics/format'
 import { equivalentCommand } from '../equivalent-command.ts'
+import { hiddenTopicSentences, mayHideResources } from '../hidden-topics.ts'
 import { integer, long, optional, paginate, paging, rowsMax, text } from '../input.ts'
 import { permissionDenied, HttpError } from '../http-error.ts'
 import { action, get } from '../route.ts'
 
 const partitionsShownMax = 5
 
+const offlinePartitionNames = (topics: readonly TopicMetadata[]): string[] =>
+  topics
+    .flatMap(({ name, partitions }) =>
+      partitions
+        .filter(each => each.leaderId < 0)
+        .map(each => ({ topic: name ?? '', partition: each.partitionIndex })),
+    )
+    .toSorted(comparePartitions)
+    .map(toPartitionName)
+
+/** Only a leader knows the producers of a partition. Returns an empty text if each has one. */
+const offlinePartitionsText = (topics: readonly TopicMetadata[]): string =>
+  abbreviatedList(offlinePartitionNames(topics))
+
 const transactions = get({
   input: { search: optional(text({ mayBeEmpty: true }), ''), ...paging },
   async handle({ client }, { search, ...page }) {
     const round = new RequestRound(client)
-    const blocking = await findBlockingTransactions(round, (await round.metadata(null)).topics)
+    const { topics } = await round.metadata(null)
+    const blocking = await findBlockingTransactions(round, topics)
     const open = new Map(blocking.open.map(each => [each.transactionalId, each]))
+    const matches = tableFilter(search)
     const rows = blocking.listed
-      .filter(each => each.transactionalId.toLowerCase().includes(search.toLowerCase()))
       .map(each => {
         const openTransaction = open.get(each.transactionalId)
         return {
@@ -40,6 +57,12 @@ const transactions = get({
           partitionCount: openTransaction?.partitions.length ?? 0,
         }
       })
+      .filter(({ transactionalId, producerId, state }) =>
+        matches(
+          [transactionalId, ...(open.get(transactionalId)?.partitions.map(toPartitionName) ?? [])],
+          [transactionStateLabel(state), String(producerId)],
+        ),
+      )
       .toSorted(
         (a, b) =>
           (a.startedMs ?? Number.MAX_VALUE) - (b.startedMs ?? Number.MAX_VALUE) ||
@@ -63,6 +86,7 @@ const transactions = get({
         : new Set(holds.map(each => `${each.producerId} ${each.hangs}`)).size,
       blockedPartitionCount: new Set(holds.map(toPartitionName)).size,
       isComplete: blocking.isComplete,
+      offline: offlinePartitionsText(topics),
       /** The unresponsive nodes. */
       silent: round.unresponsive,
       atMs: Date.now(),
@@ -95,7 +119,12 @@ const producers = get({
       .toSorted(
         (a, b) => Number(b.hangs) - Number(a.hangs) || b.lastTimestampMs - a.lastTimestampMs,
       )
-    return { ...paginate(rows, page), silent: round.unresponsive, atMs: Date.now() }
+    return {
+      ...paginate(rows, page),
+      offline: offlinePartitionsText(topics),
+      silent: round.unresponsive,
+      atMs: Date.now(),
+    }
   },
 })
 
@@ -103,7 +132,8 @@ const abortTransaction = action({
   input: { id: text() },
   permissions: ({ id }) => [['write', 'transactionalId', id]],
   async preview(context, { id }) {
-    const { open, isComplete } = await describeAllTransactions(new RequestRound(context.client))
+    const round = new RequestRound(context.client)
+    const { open, isComplete } = await describeAllTransactions(round)
     const found = open.find(each => each.transactionalId === id)
     if (found === undefined && !isComplete)
       throw new HttpError(
@@ -120,16 +150,25 @@ const abortTransaction = action({
         409,
         `The transaction of ${id} is already completing; only its markers remain to be written.`,
       )
-    const partitionsText = abbreviatedList(found.partitions.map(toPartitionName))
+    const names = found.partitions.map(toPartitionName)
+    const partitionsText = abbreviatedList(names)
+    const { topics } = await round.metadata([...new Set(found.partitions.map(each => each.topic))])
+    const offline = [...new Set(offlinePartitionNames(topics)).intersection(new Set(names))]
     return {
       sentences: [
         `Aborts the open transaction of ${id}${partitionsText && ` in ${partitionsText}`}.`,
+        ...(await hiddenTopicSentences(context.client)),
         ...(found.startedMs === null
           ? []
           : [`It has been open for ${formatDuration(Math.max(0, Date.now() - found.startedMs))}.`]),
       ],
       warnings: [
         'Consumers with read_committed will never receive its records. Its producer will be fenced and must restart.',
+        ...(offline.length === 0
+          ? []
+          : [
+              `There is no leader for ${abbreviatedList(offline)}. The abort starts now, but completes only when there is one, so this request may time out.`,
+            ]),
       ],
       command: equivalentCommand(context, 'transactions abort', [id]),
       ...(printable(id) === id && { confirm: id }),
@@ -183,7 +222,7 @@ const abortHanging = action({
       ],
       warnings: [
         'Consumers with read_committed will never receive its records.',
-        ...((await hasAuthorizer(context.client))
+        ...((await mayHideResources(context.client))
           ? [
               'An active transaction also appears to be hanging if you lack DESCRIBE on its transactional ID.',
             ]

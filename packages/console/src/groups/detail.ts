@@ -38,7 +38,8 @@ export async function requireGroup(
   context: RequestContext,
   id: string,
 ): Promise<[GroupWithOffsets, GroupSnapshot]> {
-  const snapshot = await context.shared(startGroupMonitor).takeSnapshot(context.client, id)
+  const monitor = context.shared(startGroupMonitor)
+  const snapshot = await monitor.takeSnapshot(context.client, { groupId: id })
   const [group] = snapshot.groups
   if (group?.isDenied === true) throw permissionDenied(['describe', 'group', id])
   if (group !== undefined && group.partitions !== null) return [group, snapshot]
@@ -127,7 +128,7 @@ export async function groupDetail(
         epoch,
         isMigrating,
         partitions: subset.length,
-        lag: totalLag(subset.map(consumerLag)).lagMax,
+        ...totalLag(subset.map(consumerLag)),
         /**
          * `owns` is the current assignment, `givesUp` the partitions being revoked, and `waitsFor`
          * the partitions that the member has yet to receive.

@@ -1,10 +1,15 @@
 /** Polls consumer groups and their offsets for the console, and records their lag history. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { describeAllGroups, type GroupsSnapshot } from '@trimaran/admin/group-snapshot'
+import {
+  describeAllGroups,
+  type GroupSelection,
+  type GroupsSnapshot,
+} from '@trimaran/admin/group-snapshot'
 import { RequestRound } from '@trimaran/admin/request-round'
 import type { ClusterClient } from '@trimaran/client'
+import { historyFraction } from '../history-budget.ts'
 import type { Scope } from '../route.ts'
-import { LagHistory } from './lag-history.ts'
+import { defaultLimits, LagHistory } from './lag-history.ts'
 import { TimeLagCache } from './time-lag.ts'
 
 export interface GroupSnapshot extends GroupsSnapshot {
@@ -26,12 +31,14 @@ const intervalMinMs = 3000
  * snapshot uses the requesting user's own client, so that the brokers apply that user's ACLs.
  */
 export class GroupMonitor {
-  readonly history = new LagHistory()
+  readonly history: LagHistory
   readonly #ages = new WeakMap<ClusterClient, TimeLagCache>()
-  readonly #snapshots = new Map<ClusterClient, Promise<GroupSnapshot>>()
+  /** Each user's recent snapshots by topic. That of all topics has the key `undefined`. */
+  #snapshots = new WeakMap<ClusterClient, Map<string | undefined, Promise<GroupSnapshot>>>()
   readonly #nowMs: () => number
 
-  constructor(nowMs = Date.now) {
+  constructor(nowMs = Date.now, history = new LagHistory()) {
+    this.history = history
     this.#nowMs = nowMs
   }
 
@@ -41,14 +48,15 @@ export class GroupMonitor {
     return ages
   }
 
-  snapshotAll(client: ClusterClient): Promise<GroupSnapshot> {
-    const cached = this.#snapshots.get(client)
+  /** Describes all groups. With `topic`, the partitions of other topics are left out. */
+  snapshotAll(client: ClusterClient, topic?: string): Promise<GroupSnapshot> {
+    const byTopic = this.#snapshots.get(client) ?? new Map<typeof topic, Promise<GroupSnapshot>>()
+    this.#snapshots.set(client, byTopic)
+    const cached = byTopic.get(topic)
     if (cached !== undefined) return cached
-    const pending = this.takeSnapshot(client)
-    this.#snapshots.set(client, pending)
-    const evict = (): void => {
-      if (this.#snapshots.get(client) === pending) this.#snapshots.delete(client)
-    }
+    const pending = this.takeSnapshot(client, { topic })
+    byTopic.set(topic, pending)
+    const evict = (): void => void byTopic.delete(topic)
     pending.then(({ groups }) => {
       const cacheMs = Math.min(5000, groups.length * cacheMsPerGroup)
       return cacheMs < 50 ? evict() : void setTimeout(evict, cacheMs).unref()
@@ -56,9 +64,9 @@ export class GroupMonitor {
     return pending
   }
 
-  async takeSnapshot(client: ClusterClient, groupId?: string): Promise<GroupSnapshot> {
+  async takeSnapshot(client: ClusterClient, selection: GroupSelection): Promise<GroupSnapshot> {
     const round = new RequestRound(client)
-    const described = await describeAllGroups(round, groupId)
+    const described = await describeAllGroups(round, selection)
     const atMs = this.#nowMs()
     this.history.record(described.groups, atMs)
     return { ...described, atMs, round }
@@ -68,7 +76,7 @@ export class GroupMonitor {
    * Clears the cached snapshots, so that the next group list reflects an offset reset or deletion.
    */
   clearSnapshots(): void {
-    this.#snapshots.clear()
+    this.#snapshots = new WeakMap()
   }
 }
 
@@ -76,8 +84,11 @@ export class GroupMonitor {
  * Creates a monitor that also samples lag in the background, so that the history grows while no
  * page requests groups. Call it as `context.shared(startGroupMonitor)` to get the one instance.
  */
-export function startGroupMonitor({ client, signal }: Scope): GroupMonitor {
-  const monitor = new GroupMonitor()
+export function startGroupMonitor(scope: Scope): GroupMonitor {
+  const { client, signal } = scope
+  // Only the resolution is reduced, because a group without a series would never appear stalled.
+  const pointsMax = defaultLimits.pointsMax * historyFraction(scope)
+  const monitor = new GroupMonitor(Date.now, new LagHistory({ ...defaultLimits, pointsMax }))
   void (async () => {
     for (let groupCount = 0; !signal.aborted;) {
       const intervalMs = Math.max(intervalMinMs, groupCount * intervalMsPerGroup)

@@ -7,37 +7,45 @@ import { consumerLag, totalLag } from '@trimaran/protocol/consumer-lag'
 
 interface Point {
   readonly atMs: number
-  readonly lag: number
+  /** Null if the leader of a partition did not respond. */
+  readonly lag: number | null
   /** The sum of the committed offsets. */
   readonly committed: number
 }
 
 interface Series {
   points: Point[]
+  /** The last known start offset of each partition without a committed offset. */
+  readonly starts: Map<number, number>
   /** For each partition with unread records, its committed offset and when that was first seen. */
   stalls: ReadonlyMap<number, { readonly offset: number | null; readonly sinceMs: number }>
   /** When the offsets last advanced while the group had no members, oldest first. */
   memberlessCommitsMs: readonly number[]
+  /** When the group was first seen without members; null while it has some. */
+  emptySinceMs: number | null
 }
 
 export interface Trend {
-  readonly lagPerSecond: number
   readonly readPerSecond: number
+  /** Null, like `lagMin`, if the lag was unknown throughout one half of the window. */
+  readonly lagPerSecond: number | null
   /**
    * The minimum lag in the newer half of the window. Commits are periodic, so this approximates the
    * lag just after one.
    */
-  readonly lagMin: number
+  readonly lagMin: number | null
 }
 
 export const historyMs = 3_600_000
 const pointIntervalMs = 2000
 const pointsPerSeriesMax = 120
 /**
- * Memory limits. A point takes about 60 bytes and a series about 300, so the points use at most 12
- * MB and the series 9 MB.
+ * Memory limits. A point takes about 60 bytes and a series about 500, so the points use at most 12
+ * MB and the series 15 MB.
  */
-const defaultLimits = { pointsMax: 200_000, seriesMax: 30_000 }
+export const defaultLimits = { pointsMax: 200_000, seriesMax: 30_000 }
+/** A trend needs several points, so a lower `pointsMax` leaves each series this many. */
+const pointsPerSeriesMin = Math.floor(defaultLimits.pointsMax / defaultLimits.seriesMax)
 const trendWindowMs = 60_000
 const trendWindowMinMs = 10_000
 /**
@@ -76,15 +84,21 @@ export class LagHistory {
       ),
     )
     const count = Math.min(seriesMax, Math.max(entries.length, this.#series.size))
-    const pointsPerSeries = Math.min(pointsPerSeriesMax, Math.floor(pointsMax / count))
+    const pointsPerSeries = Math.min(
+      pointsPerSeriesMax,
+      Math.max(pointsPerSeriesMin, Math.floor(pointsMax / count)),
+    )
     for (const [key, topicPartitions, group] of entries.slice(0, seriesMax)) {
       const series = this.#series.get(key) ?? {
         points: [],
+        starts: new Map(),
         stalls: new Map(),
         memberlessCommitsMs: [],
+        emptySinceMs: null,
       }
       const committedBefore = series.points.at(-1)?.committed ?? Infinity
       if (!appendPoint(series, topicPartitions, atMs)) continue
+      discountEmptyTime(series, group, atMs)
       if (hasMembers(group)) series.memberlessCommitsMs = []
       else if ((series.points.at(-1)?.committed ?? 0) > committedBefore)
         series.memberlessCommitsMs = [...series.memberlessCommitsMs, atMs].slice(
@@ -146,38 +160,50 @@ export class LagHistory {
     const half = points.length / 2
     let [olderLagMin, newerLagMin] = [Infinity, Infinity]
     for (const [at, { lag }] of points.entries()) {
+      if (lag === null) continue
       if (at < half) olderLagMin = Math.min(olderLagMin, lag)
       else newerLagMin = Math.min(newerLagMin, lag)
     }
     const read = (points.at(-1)?.committed ?? 0) - (points[0]?.committed ?? 0)
+    const readPerSecond = Math.max(0, read) / seconds
+    if (olderLagMin === Infinity || newerLagMin === Infinity)
+      return { readPerSecond, lagPerSecond: null, lagMin: null }
     return {
+      readPerSecond,
       lagPerSecond: (newerLagMin - olderLagMin) / ((seconds * half) / (points.length - 1)),
-      readPerSecond: Math.max(0, read) / seconds,
       lagMin: newerLagMin,
     }
   }
 }
 
 /**
- * Appends a point. Returns false instead if `atMs` is before the last point, or the lag is unknown.
+ * Appends a point. Returns false instead if `atMs` is before the last point. The committed offsets
+ * come from the coordinator, so they are recorded even while the lag is unknown.
  */
 function appendPoint(
   series: Series,
   groupPartitions: readonly GroupPartition[],
   atMs: number,
 ): boolean {
-  const { points, stalls } = series
+  const { points, stalls, starts } = series
   const lag = totalLag(groupPartitions.map(consumerLag)).lagMax
-  if (lag === null || atMs < (points.at(-1)?.atMs ?? 0)) return false
-  series.stalls = new Map(
-    groupPartitions
-      .filter(groupPartition => consumerLag(groupPartition).unread !== 0)
-      .map(({ partition, offset }) => {
-        const before = stalls.get(partition)
-        return [partition, before?.offset === offset ? before : { offset, sinceMs: atMs }]
-      }),
-  )
-  const committed = groupPartitions.reduce((sum, each) => sum + (each.offset ?? each.start ?? 0), 0)
+  if (atMs < (points.at(-1)?.atMs ?? 0)) return false
+  if (lag !== null) {
+    series.stalls = new Map(
+      groupPartitions
+        .filter(groupPartition => consumerLag(groupPartition).unread !== 0)
+        .map(({ partition, offset }) => {
+          const before = stalls.get(partition)
+          return [partition, before?.offset === offset ? before : { offset, sinceMs: atMs }]
+        }),
+    )
+  }
+  let committed = 0
+  for (const { partition, offset, start } of groupPartitions) {
+    if (offset !== null) starts.delete(partition)
+    else if (start !== null) starts.set(partition, start)
+    committed += offset ?? starts.get(partition) ?? 0
+  }
   const [before, last] = [points.at(-2), points.at(-1)]
   if (before !== undefined && last !== undefined) {
     // Replace the last point if it adds no information, or is too close to the one before it.
@@ -187,6 +213,24 @@ function appendPoint(
   points.push({ atMs, lag, committed })
   while ((points[1]?.atMs ?? atMs) < atMs - historyMs) points.shift()
   return true
+}
+
+/**
+ * When members return, removes their absence from the stall times. The earlier time still counts,
+ * so that a consumer which keeps crashing on one record is reported as stalled.
+ */
+function discountEmptyTime(series: Series, group: GroupWithOffsets, atMs: number): void {
+  const { emptySinceMs, stalls } = series
+  series.emptySinceMs = hasMembers(group) ? null : (emptySinceMs ?? atMs)
+  if (emptySinceMs === null || !hasMembers(group)) return
+  series.stalls = new Map(
+    stalls
+      .entries()
+      .map(([partition, { offset, sinceMs }]) => [
+        partition,
+        { offset, sinceMs: atMs - Math.max(0, emptySinceMs - sinceMs) },
+      ]),
+  )
 }
 
 /**
@@ -204,15 +248,17 @@ function downsample(points: Point[]): void {
 }
 
 function interpolateTotals(all: readonly Series[], atMs: number): Omit<Point, 'atMs'> {
-  let [lag, committed] = [0, 0]
+  let lag: number | null = 0
+  let committed = 0
   for (const { points } of all) {
     let at = points.length - 1
     while (at > 0 && (points[at] as Point).atMs > atMs) at--
     const from = points[at] as Point
     const to = points[at + 1] ?? from
     const fraction = to.atMs > from.atMs ? Math.max(0, atMs - from.atMs) / (to.atMs - from.atMs) : 0
-    lag += from.lag + (to.lag - from.lag) * fraction
+    if (lag === null || from.lag === null) lag = null
+    else lag += from.lag + ((to.lag ?? from.lag) - from.lag) * fraction
     committed += from.committed + (to.committed - from.committed) * fraction
   }
-  return { lag: Math.round(lag), committed }
+  return { lag: lag === null ? null : Math.round(lag), committed }
 }

@@ -102,11 +102,12 @@ export function computeLagStatus(
 }
 
 /**
- * True if the partition has unread records. A lag of 1 counts only if that record's age is known:
- * the offset may be a transaction marker, and many clients commit just before the marker.
+ * True if the partition has unread records. A lag of 1 counts only if that record's age is known,
+ * or if it belongs to an open transaction. Otherwise the offset may be a transaction marker, and
+ * many clients commit just before the marker.
  */
-const isUnread = ({ lag, age }: PartitionLag): boolean =>
-  age !== 'none' && (lag ?? 0) > (typeof age === 'number' ? 0 : 1)
+const isUnread = ({ lag, age, isHeld }: PartitionLag): boolean =>
+  age !== 'none' && (lag ?? 0) > (typeof age === 'number' || isHeld ? 0 : 1)
 
 function findStall(partitionLags: readonly PartitionLag[]): LagStatus | null {
   const stalled = partitionLags
@@ -126,6 +127,7 @@ function computeTrendStatus(unread: readonly PartitionLag[], trend: Trend | null
   if (ages.length > 0 && ages.every(age => age <= caughtUpWithinMs)) return { kind: 'keepsUp' }
   if (trend === null) return { kind: 'behind' }
   const { lagMin, lagPerSecond, readPerSecond } = trend
+  if (lagMin === null || lagPerSecond === null) return { kind: 'behind' }
   const lag = unread.reduce((sum, each) => sum + (each.lag ?? 0), 0)
   const isNearEnd = lagMin <= (readPerSecond * caughtUpWithinMs) / 1000
   if (isNearEnd && readPerSecond > 0) return { kind: 'keepsUp' }

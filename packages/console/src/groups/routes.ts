@@ -15,6 +15,7 @@ import { toPartitionName } from '@trimaran/client/partition-name'
 import { printable } from '@trimaran/common/printable'
 import { pluralize, abbreviatedList } from '@trimaran/diagnostics/format'
 import { equivalentCommand } from '../equivalent-command.ts'
+import { hiddenTopicSentences } from '../hidden-topics.ts'
 import { integer, long, oneOf, optional, paging, text, type Input } from '../input.ts'
 import { HttpError } from '../http-error.ts'
 import { action, get, type RequestContext } from '../route.ts'
@@ -107,6 +108,8 @@ const resetGroup = action({
     const [reprocessed, skipped] = [totalShift(offsets, -1), totalShift(offsets, 1)]
     const blocked = activeMembersError(group)
     const { topic, partition, to, by } = input
+    const uncounted =
+      to === 'earliest' ? [] : offsets.filter(each => each.current === null && each.offset > 0)
     const topics = abbreviatedList([...new Set(offsets.map(each => each.topic))])
     return {
       sentences: [
@@ -123,6 +126,11 @@ const resetGroup = action({
       warnings: [
         ...(blocked === null ? [] : [blocked]),
         ...(skipped > 0 ? [`The group will skip ${pluralize(skipped, 'unread record')}.`] : []),
+        ...(uncounted.length > 0
+          ? [
+              `The group has no committed offset in ${abbreviatedList(uncounted.map(toPartitionName))}. It will skip all records before the new offset there, which this preview does not count.`,
+            ]
+          : []),
         ...(outside.length > 0
           ? [
               `Offset ${to} is out of range for ${abbreviatedList(outside.map(toPartitionName))}; the nearest valid offset will be used.`,
@@ -170,7 +178,8 @@ const removeGroup = action({
     const topics = topicsOf(group)
     return {
       sentences: [
-        `Deletes group ${id}${topics.length === 0 ? '' : ` and its offsets in ${abbreviatedList(topics)}`}.`,
+        `Deletes group ${id} and its offsets${topics.length === 0 ? '' : ` in ${abbreviatedList(topics)}`}.`,
+        ...(await hiddenTopicSentences(context.client)),
       ],
       warnings: [
         `A consumer that rejoins will start according to ${group.type === 'share' ? "the group's share." : 'its '}auto.offset.reset.`,

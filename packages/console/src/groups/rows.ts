@@ -2,6 +2,7 @@
 import { nodeTimeoutMs } from '@trimaran/admin/query-all-nodes'
 import type { GroupPartition, GroupWithOffsets } from '@trimaran/admin/group-snapshot'
 import type { ClusterClient } from '@trimaran/client'
+import { lagStatusLabels, tableFilter } from '@trimaran/common/table-filter'
 import { consumerLag, type Lag, totalLag } from '@trimaran/protocol/consumer-lag'
 import type { Page } from '../input.ts'
 import type { RequestContext } from '../route.ts'
@@ -25,7 +26,7 @@ export interface GroupRow extends Lag {
   /** The number of partitions in the group's topics; `owned` counts those assigned to a member. */
   readonly partitions: number
   readonly owned: number
-  /** The time lag: the age of the oldest unread record, or null if it has not been fetched. */
+  /** The time lag: the age of the oldest unread record, or null if it is unknown. */
   readonly behindMs: number | null
   /** True if the user lacks READ on a topic. The time lag comes from a record, so it needs READ. */
   readonly isAgeDenied: boolean
@@ -33,12 +34,12 @@ export interface GroupRow extends Lag {
   readonly stillMs: number
   readonly readPerSecond: number | null
   readonly outlook: LagStatus
-  /** The lag over up to the last 15 minutes, evenly spaced. */
-  readonly curve: readonly number[]
+  /** The lag over up to the last 15 minutes, evenly spaced. Null where it was unknown. */
+  readonly curve: readonly (number | null)[]
 }
 
 export interface GroupQuery {
-  /** Only groups whose ID or one of whose topics contains this text, or whose type it names. */
+  /** Only groups whose ID, topics, status or type match these words. */
   readonly search?: string | undefined
   /** Only groups that consume this topic, with the lag limited to it. */
   readonly topic?: string | undefined
@@ -81,14 +82,22 @@ async function listGroupRows(
   { search = '', topic, order = 'worst', offset = 0, limit = 100 }: GroupQuery = {},
 ): Promise<GroupList> {
   const startedMs = performance.now()
-  const snapshot = await monitor.snapshotAll(client)
+  const snapshot = await monitor.snapshotAll(client, topic)
   const lagView = new GroupLagView(client, monitor, snapshot)
-  const searchText = search.trim().toLowerCase()
+  const matches = tableFilter(search)
   const groups = snapshot.groups
-    .filter(group => matchesSearch(group, searchText, topic === undefined))
-    .flatMap(group => (topic === undefined ? group : restrictToTopic(group, topic)))
-  const page = groups
+    .filter(({ partitions }) => topic === undefined || (partitions ?? []).length > 0)
     .map(group => ({ group, row: lagView.summarize(group) }))
+    .filter(
+      ({ group, row }) =>
+        search === '' ||
+        matches(
+          // A list that is limited to one topic has no Topics column.
+          [group.groupId, ...(topic === undefined ? topicsOf(group) : [])],
+          [lagStatusLabels[row.outlook.kind], ...typeLabelsOf(group)],
+        ),
+    )
+  const page = groups
     .toSorted((a, b) => orders[order](a.row, b.row))
     .slice(offset, offset + limit)
     .map(({ group }) => group)
@@ -111,15 +120,9 @@ async function listGroupRows(
   }
 }
 
-/** A list that is limited to one topic has no Topics column, so its filter ignores topics. */
-const matchesSearch = (
-  group: GroupWithOffsets,
-  searchText: string,
-  showsTopics: boolean,
-): boolean =>
-  group.groupId.toLowerCase().includes(searchText) ||
-  group.type === searchText ||
-  (showsTopics && topicsOf(group).some(topic => topic.toLowerCase().includes(searchText)))
+/** Most classic groups have the protocol type `consumer`, which the list does not show. */
+const typeLabelsOf = ({ type, protocolType }: GroupWithOffsets): string[] =>
+  protocolType === 'consumer' ? [type] : [type, protocolType]
 
 /** Returns the group with only its partitions of `topic`, or an empty list if it has none. */
 export function restrictToTopic(group: GroupWithOffsets, topic: string): GroupWithOffsets[] {
@@ -242,16 +245,23 @@ export class GroupLagView {
     }
   }
 
-  /** Computes only the fields needed for sorting, since the list does this for every group. */
+  /**
+   * Computes only the fields needed for sorting, since the list does this for every group. The
+   * status needs the group's trend, so it is computed only if the order or a filter reads it.
+   */
   summarize(group: GroupWithOffsets): Summary {
-    const groupPartitions = (group.partitions ?? []).map(groupPartition =>
-      this.computePartitionLag(group.groupId, groupPartition),
-    )
-    const { lagMax } = groupLag(groupPartitions)
+    const partitions = group.partitions ?? []
+    const computeOutlook = (): LagStatus => {
+      const lags = partitions.map(each => this.computePartitionLag(group.groupId, each))
+      return this.#computeTrend(group, lags).outlook
+    }
+    let outlook: LagStatus | undefined
     return {
       id: group.groupId,
-      lagMax,
-      outlook: this.#computeTrend(group, groupPartitions).outlook,
+      lagMax: groupLag(partitions.map(consumerLag)).lagMax,
+      get outlook() {
+        return (outlook ??= computeOutlook())
+      },
     }
   }
 
@@ -262,7 +272,10 @@ export class GroupLagView {
       this.computePartitionLag(id, groupPartition),
     )
     const { trend, outlook } = this.#computeTrend(group, groupPartitions)
-    const ages = groupPartitions.flatMap(({ age }) => (typeof age === 'number' ? age : []))
+    // The oldest unread record may be in a partition whose leader does not respond.
+    const ages = groupPartitions.some(({ lagMax }) => lagMax === null)
+      ? []
+      : groupPartitions.flatMap(({ age }) => (typeof age === 'number' ? age : []))
     const isAtEnd = groupPartitions.length > 0 && groupPartitions.every(({ age }) => age === 'none')
     return {
       id,

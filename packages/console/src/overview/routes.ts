@@ -13,8 +13,14 @@ import { getAuthorizedQuorum } from '../nodes/quorum.ts'
 import { buildNodeRows } from '../nodes/rows.ts'
 import { toHttpError } from '../http-error.ts'
 import { get, type RequestContext } from '../route.ts'
-import { loadAuthorizedView } from '../authorized-view.ts'
-import { byHealth, topicRows, type TopicRow } from '../topics/rows.ts'
+import { loadAuthorizedView, type AuthorizedView } from '../authorized-view.ts'
+import {
+  buildTopicRow,
+  byHealth,
+  summarizeTopic,
+  worstFirst,
+  type TopicSummary,
+} from '../topics/rows.ts'
 import { loadDiagnosis, omitSteps } from './why.ts'
 
 const overviewRowsMax = 5
@@ -35,26 +41,25 @@ async function catchExpectedError<T>(part: Promise<T>): Promise<T | { readonly f
   }
 }
 
-const worstThenBusiest = (a: TopicRow, b: TopicRow): number =>
-  byHealth(a, b) || (b.rates.records ?? 0) - (a.rates.records ?? 0)
+const worstThenBusiest = (a: TopicSummary, b: TopicSummary): number =>
+  byHealth(a, b) || (b.rates.records ?? 0) - (a.rates.records ?? 0) || worstFirst(a, b)
 
-async function worstTopics(context: RequestContext) {
-  // Internal topics are shown only while they have a problem that affects clients.
-  const all = (await topicRows(context)).filter(row => !row.isInternal || row.state.tone === 'bad')
+function worstTopics(context: RequestContext, view: AuthorizedView) {
+  const all = view.topics
+    .map(topic => ({ topic, summary: summarizeTopic(view, topic) }))
+    // Internal topics are shown only while they have a problem that affects clients.
+    .filter(({ summary }) => !summary.isInternal || summary.state.tone === 'bad')
+    .sort((a, b) => worstThenBusiest(a.summary, b.summary))
   return {
-    rows: all.sort(worstThenBusiest).slice(0, overviewRowsMax),
-    total: all.filter(row => !row.isInternal).length,
+    rows: all.slice(0, overviewRowsMax).map(({ topic }) => buildTopicRow(view, topic)),
+    total: all.filter(({ summary }) => !summary.isInternal).length,
     createCommand: equivalentCommand(context, 'topics create', ['orders']),
   }
 }
 
-async function buildOverview(context: RequestContext) {
-  const [{ verdict, history, unresponsive }, userView, topics, groups] = await Promise.all([
-    loadDiagnosis(context),
-    catchExpectedError(loadAuthorizedView(context)),
-    catchExpectedError(worstTopics(context)),
-    catchExpectedError(listGroups(context, { order: 'lag', limit: overviewRowsMax })),
-  ])
+/** The health check waits for every node's listing, which takes up to 30 s under overload. */
+async function describeHealth(context: RequestContext) {
+  const { verdict, history, unresponsive } = await loadDiagnosis(context)
   const incidents = buildIncidents(history)
   return {
     verdict,
@@ -64,12 +69,32 @@ async function buildOverview(context: RequestContext) {
     lately: incidents.slice(-recentIncidentsMax).map(omitSteps).reverse(),
     /** The nodes whose journal could not be read. */
     silent: unresponsive,
-    nodes: 'failure' in userView ? [] : buildNodeRows(userView),
-    busy: 'failure' in userView ? [] : userView.busyNodes,
-    quorum: 'failure' in userView ? null : getAuthorizedQuorum(userView),
-    topics,
-    groups,
   }
+}
+
+async function describeCluster(context: RequestContext) {
+  const view = await loadAuthorizedView(context)
+  return {
+    nodes: buildNodeRows(view),
+    busy: view.busyNodes,
+    quorum: getAuthorizedQuorum(view),
+    seesCluster: view.seesCluster,
+    sampledMs: view.sampledMs,
+    topics: worstTopics(context, view),
+  }
+}
+
+/** The page requests the parts separately, so that a slow one does not delay the others. */
+async function buildOverview(context: RequestContext) {
+  const [health, groups] = await Promise.all([
+    describeHealth(context),
+    catchExpectedError(listGroups(context, { order: 'lag', limit: overviewRowsMax })),
+  ])
+  // This part is read last, because it would be outdated by the time that the others arrive.
+  const cluster = await catchExpectedError(describeCluster(context))
+  const parts =
+    'failure' in cluster ? { nodes: [], busy: [], quorum: null, topics: cluster } : cluster
+  return { ...health, ...parts, groups }
 }
 
 export interface Name {
@@ -124,6 +149,8 @@ function rankMatches(names: readonly Name[], search: string): Name[] {
 
 export const overviewRoutes = {
   overview: get({ input: {}, handle: buildOverview }),
+  'overview/health': get({ input: {}, handle: describeHealth }),
+  'overview/cluster': get({ input: {}, handle: describeCluster }),
   verdict: get({ input: {}, handle: async context => (await loadDiagnosis(context)).verdict }),
   /** The other nodes' consoles. The page caches them to offer links if its own node fails. */
   consoles: get({

@@ -124,24 +124,19 @@ async function writeRateSeries(
   )
   const sinceMs = Math.max(fromMs, userView.curvesSinceMs, toMs - hourMs)
   const spanMs = Math.max(seriesStepMs, toMs - sinceMs)
-  // The curves end at the same time but may differ in length, so align them at their ends.
-  const slots = Array<number>(Math.ceil(spanMs / seriesStepMs)).fill(0)
-  for (const topic of topics) {
-    const { records } = userView.topicRateSeries(topic, spanMs, slots.length)
-    for (const [at, value] of records.entries()) {
-      const slot = slots.length - records.length + at
-      slots[slot] = (slots[slot] ?? 0) + (value ?? 0)
-    }
-  }
+  const slots = userView.totalRecordSeries(topics, spanMs)
   const size = Math.ceil(slots.length / writePointsMax)
   const points = Array.from({ length: Math.ceil(slots.length / size) }, (_, at) => {
-    const part = slots.slice(at * size, (at + 1) * size)
-    return Number((sum(part) / part.length).toPrecision(4))
+    const part = slots.slice(at * size, (at + 1) * size).filter(value => value !== null)
+    return part.length === 0 ? null : Number((sum(part) / part.length).toPrecision(4))
   })
+  const isHistoryDropped = topics.some(topic => userView.isHistoryDropped(topic))
   return {
     fromMs: sinceMs,
-    points,
-    perSecond: sum(topics.map(topic => userView.statsOf(topic).rates.records ?? 0)),
+    // A sum that lacks some topics would understate the writes.
+    points: isHistoryDropped || points.every(point => point === null) ? [] : points,
+    isHistoryDropped,
+    perSecond: topics.length === 0 ? 0 : userView.totalRates(topics).records,
   }
 }
 
@@ -174,7 +169,7 @@ async function buildWhyResponse(
   { spanMs, event, ...subject }: Input<typeof whyFields>,
 ) {
   const about = parseSubject(subject)
-  const [diagnosis] = await Promise.all([
+  const [diagnosis, { seesCluster }] = await Promise.all([
     diagnosisForRange(context, spanMs),
     loadAuthorizedView(context),
   ])
@@ -197,7 +192,8 @@ async function buildWhyResponse(
     lanes: buildTimelineLanes(history, {
       about,
       sinceMs: fromMs,
-      nodes: snapshot.nodes.map(({ id }) => id),
+      // Node events need DESCRIBE on the cluster, and a lane without any shows a healthy node.
+      nodes: seesCluster ? snapshot.nodes.map(({ id }) => id) : [],
     }),
     writes: await writeRateSeries(context, about, fromMs, toMs),
     incident: requestedIncident ?? defaultIncident(incidents, verdict.incidentId) ?? null,

@@ -15,6 +15,7 @@ import {
   formatSize,
   abbreviatedList,
 } from '@trimaran/diagnostics/format'
+import { isInOneRack } from '@trimaran/diagnostics/findings/finding'
 import { errorCodes } from '@trimaran/protocol'
 import { rowsMax } from '../input.ts'
 import { HttpError } from '../http-error.ts'
@@ -109,6 +110,16 @@ function freeSpaceWarnings(changes: readonly Change[], sizes: Sizes): string[] {
   })
 }
 
+function rackWarnings(changes: readonly Change[], { brokers }: Metadata): string[] {
+  const racks = new Map(brokers.flatMap(({ nodeId, rack }) => (rack ? [[nodeId, rack]] : [])))
+  const exposed = changes.filter(({ to }) => isInOneRack(to, racks)).map(toPartitionName)
+  return exposed.length === 0
+    ? []
+    : [
+        `All replicas of ${abbreviatedList(exposed)} will be in one rack, whose failure would take them offline. Include a node of another rack.`,
+      ]
+}
+
 async function replicationFactorWarnings(
   client: ClusterClient,
   changes: readonly Change[],
@@ -170,6 +181,7 @@ export async function previewReassignment(
     ],
     warnings: [
       ...freeSpaceWarnings(changes, sizes),
+      ...rackWarnings(changes, metadata),
       ...(await replicationFactorWarnings(client, changes)),
       ...(replaced.length > 0
         ? [`This replaces the ongoing reassignment of ${abbreviatedList(replaced)}.`]

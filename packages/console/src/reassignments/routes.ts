@@ -17,6 +17,7 @@ import {
 import type { ClusterClient } from '@trimaran/client'
 import { toPartitionName } from '@trimaran/client/partition-name'
 import { shellQuote } from '@trimaran/common'
+import { tableFilter } from '@trimaran/common/table-filter'
 import {
   pluralize,
   formatNodeList as nodesText,
@@ -319,9 +320,8 @@ export const reassignmentRoutes = {
       const metadata = await (topic === undefined
         ? client.metadata(null)
         : requireTopics(client, [topic]))
-      const names = metadata.topics
-        .map(({ name }) => name ?? '')
-        .filter(name => name.includes(search))
+      const matches = tableFilter(search)
+      const names = metadata.topics.map(({ name }) => name ?? '').filter(name => matches([name]))
       return {
         nodes: nodeIdsOf(metadata),
         topics: paginate(names.toSorted(), page),

@@ -69,7 +69,7 @@ function readThrottleRate(settings: ReadonlyMap<string, string | null>): number 
 
 function reassignmentProgress(
   move: ActiveReassignment,
-  visibleIsr: readonly number[] | undefined,
+  placement: PartitionPlacement | undefined,
   live: readonly number[],
   sizes: Sizes,
 ) {
@@ -77,7 +77,7 @@ function reassignmentProgress(
   const to = targetReplicas(move)
   // DESCRIBE on the cluster reveals a reassignment, but not the ISR of a topic that the user cannot
   // describe.
-  const isr = visibleIsr ?? from
+  const isr = placement?.isr ?? from
   const bytes = largestReplicaBytes(sizes, move, from)
   const replicaBytes = move.adding.map(
     id => (isr.includes(id) ? bytes : largestReplicaBytes(sizes, move, [id])) ?? 0,
@@ -92,6 +92,8 @@ function reassignmentProgress(
     /** The target replicas that are not in sync yet. */
     waitsFor,
     down: waitsFor.filter(id => !live.includes(id)),
+    /** True if there is no running leader to copy from. */
+    lacksLeader: placement !== undefined && !live.includes(placement.leader),
     totalBytes: progress?.totalBytes ?? null,
     copiedBytes: progress?.copiedBytes ?? null,
   }
@@ -113,14 +115,18 @@ export async function reassignmentStatus(context: RequestContext, page: Input<ty
     Promise.all(live.map(nodeId => fetchBrokerConfigs(round, nodeId))),
   ])
   const partitions = listPartitionPlacements(metadata.topics)
-  const isrs = new Map(partitions.map(each => [toPartitionName(each), each.isr]))
+  const placements = new Map(partitions.map(each => [toPartitionName(each), each]))
   const rows = reassignments.map(move =>
-    reassignmentProgress(move, isrs.get(toPartitionName(move)), live, sizes),
+    reassignmentProgress(move, placements.get(toPartitionName(move)), live, sizes),
   )
   const reassigningNames = new Set(reassignments.map(toPartitionName))
   const unpreferred = withNonPreferredLeader(
     partitions.filter(each => !reassigningNames.has(toPartitionName(each))),
-  )
+  ).map(each => {
+    // The last member of an ISR stays in it while its node is down.
+    const isDown = !live.includes(each.replicas[0] ?? -1)
+    return { ...each, isDown, isElectable: each.isElectable && !isDown }
+  })
   // The active controller's config determines the schedule of automatic preferred leader elections.
   // Only brokers report configs, so fall back to any broker.
   const schedule = [settings[live.indexOf(metadata.controllerId)], ...settings].find(each =>
@@ -131,6 +137,8 @@ export async function reassignmentStatus(context: RequestContext, page: Input<ty
   const ids = [...new Set([...nodeIdsOf(metadata), ...partitions.flatMap(each => each.replicas)])]
   return {
     ...paginate(rows, page),
+    /** False if the sums of bytes omit a partition whose size is unknown. */
+    areSizesKnown: rows.every(each => each.totalBytes !== null),
     totalBytes: rows.reduce((sum, each) => sum + (each.totalBytes ?? 0), 0),
     copiedBytes: rows.reduce((sum, each) => sum + (each.copiedBytes ?? 0), 0),
     nodes: ids

@@ -115,6 +115,9 @@ export const deleteRecords = action({
                 : 'Records that arrive before you confirm are deleted too if they are that old.',
             ]
           : []),
+        ...((input.beforeMs ?? 0) > Date.now()
+          ? ['This time is in the future, so even the records written just now are deleted.']
+          : []),
       ],
       command: commandFor(context, input, ranges),
       confirm: topic,

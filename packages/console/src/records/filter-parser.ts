@@ -8,6 +8,7 @@
  *   path    = root { "." name | "[" (number | string | "*") "]" }
  */
 import { parseTimestamp } from '@trimaran/admin/parse-timestamp'
+import { parseQuantity } from '@trimaran/common/quantity'
 import { isNumeral } from '@trimaran/common/raw-numbers'
 
 /** A field name, an array index, or null for every element. */
@@ -54,12 +55,16 @@ const depthMax = 20
 
 const namePattern = /[\p{L}\p{N}_$@-]+/uy
 const wordPattern = /[^\s()"'=!<>]+/uy
-const stringPattern = /"(?:[^"\\]|\\.)*"|'[^']*'/suy
+/** Phones and word processors replace straight quotes with typographic ones. */
+const stringPattern = /"(?:[^"\\]|\\.)*"|'[^']*'|[“„][^“”]*[“”]|[‘‚][^‘’]*[‘’]/suy
+const openingQuotePattern = /["'“„‘‚]/
+/** Such a word may be a number or a list, and as text it would silently match no number. */
+const commaNumberPattern = /^[+-]?\d[\d.]*,[\d,.]*$/
 const operatorPattern = /==|!=|<=|>=|[=<>]|contains(?![\p{L}\p{N}_])/iuy
 /**
  * Input without any of this syntax is searched for literally, so that a pasted ID needs no quotes.
  */
-const filterSyntax = /^\s*["']|[=<>]|\s(?:contains|exists)\b|^[\s(]*(?:key|value|headers)[.[]/i
+const filterSyntax = /^\s*["'“„‘‚]|[=<>]|\s(?:contains|exists)\b|^[\s(]*(?:key|value|headers)[.[]/i
 
 /** A date and time separated by a space, as the record list shows them. */
 const spacedTimePattern = /\d{4}-\d\d-\d\d \d\d:[^\s()]+/y
@@ -173,7 +178,7 @@ class Parser {
     const symbol = this.#take(operatorPattern)?.toLowerCase().replace('==', '=')
     const operator =
       operators.find(each => each === symbol) ?? this.#fail(`one of ${operators.join(' ')} exists`)
-    return { kind: 'compare', path, operator, literal: this.#literalFor(path) }
+    return { kind: 'compare', path, operator, literal: this.#literalFor(path, operator) }
   }
 
   #path(): Path {
@@ -209,16 +214,25 @@ class Parser {
     return this.#acceptCharacter(']') ? step : this.#fail('"]"')
   }
 
-  #literalFor({ root }: Path): Literal {
+  #literalFor({ root }: Path, operator: Comparison['operator']): Literal {
     this.#skipSpace()
     const start = this.#position
     const spacedTime = root === 'time' ? this.#take(spacedTimePattern) : null
     const literal: Literal =
       spacedTime === null ? this.#literal() : { type: 'string', text: spacedTime }
-    if (literal.type === 'number' || root === 'key' || root === 'value' || root === 'headers')
-      return literal
-    const timeMs = root === 'time' ? parseTime(literal.text, this.#timeZone, this.#todayMs) : null
-    if (timeMs !== null) return { type: 'number', text: String(timeMs) }
+    if (literal.type === 'number') return literal
+    if (root === 'key' || root === 'value' || root === 'headers') {
+      const typed = this.#text.slice(start, this.#position)
+      if (operator === 'contains' || !commaNumberPattern.test(typed)) return literal
+      this.#position = start
+      return this.#fail('a number without commas, such as 1000 or 0.5, or a quoted string')
+    }
+    const unit = root === 'size' ? 'bytes' : 'count'
+    const number =
+      root === 'time'
+        ? parseTime(literal.text, this.#timeZone, this.#todayMs)
+        : (parseQuantity(literal.text, { label: root, unit }).value ?? null)
+    if (number !== null) return { type: 'number', text: String(number) }
     this.#position = start
     return this.#fail(root === 'time' ? 'a time such as 2026-12-01T10:00' : 'a number')
   }
@@ -234,9 +248,9 @@ class Parser {
 
   #string(): string | null {
     const start = this.#position
-    if (this.#text[start] !== '"' && this.#text[start] !== "'") return null
+    if (!openingQuotePattern.test(this.#text.charAt(start))) return null
     const quoted = this.#take(stringPattern) ?? this.#fail('a string with a closing quote')
-    if (quoted.startsWith("'")) return quoted.slice(1, -1)
+    if (!quoted.startsWith('"')) return quoted.slice(1, -1)
     try {
       return JSON.parse(quoted) as string
     } catch {

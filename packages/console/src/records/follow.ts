@@ -8,6 +8,7 @@ import type { Input } from '../input.ts'
 import type { RequestContext } from '../route.ts'
 import type { ScanRange } from './partition-reader.ts'
 import {
+  blockedMessages,
   cursorField,
   encodeCursor,
   filterField,
@@ -16,6 +17,7 @@ import {
   timeZoneField,
   todayField,
   unreadableMessages,
+  type ResolvedRange,
 } from './range.ts'
 import { Matcher, openDecoder, type Column, type RecordRow } from './rows.ts'
 import { Scan } from './scan.ts'
@@ -49,7 +51,7 @@ export type FollowLine =
        */
       readonly records: number
       readonly skipped: number
-      /** Messages about partitions that are currently unreadable. */
+      /** Messages about partitions that are currently unreadable, or blocked by a transaction. */
       readonly unread: readonly string[]
       readonly notices: readonly string[]
       readonly cursor: string
@@ -62,6 +64,8 @@ const bytesPerSecond = 4_000_000
  * that the page keeps.
  */
 const catchUpMs = 10_000
+/** Most transactions end sooner, and reporting those would make the message flicker. */
+const blockedMsMin = 3000
 const pollEveryMs = 500
 const pollMsMax = 1000
 /**
@@ -109,6 +113,8 @@ class Tail {
    * that are added later are read from their start.
    */
   readonly #progress = new Map<number, { from: number; position: number } | null>()
+  /** For each partition with an open transaction, its first offset and when that was first seen. */
+  readonly #open = new Map<number, { stable: number; sinceMs: number }>()
   readonly #catchUpUntilMs: number = 0
   readonly #rows = new TokenBucket(rowsPerSecond, rowsPerSecond, performance.now())
   readonly #bytes = new TokenBucket(bytesPerSecond, bytesPerSecond, performance.now())
@@ -153,10 +159,19 @@ class Tail {
     this.#progress.set(partition, { from, position })
   }
 
+  #isBlocked(partition: number, { stable, end }: PartitionOffsets): boolean {
+    if (stable >= end) return false
+    const open = this.#open.get(partition)
+    if (open?.stable === stable) return performance.now() - open.sinceMs >= blockedMsMin
+    this.#open.set(partition, { stable, sinceMs: performance.now() })
+    return false
+  }
+
   async poll(): Promise<Extract<FollowLine, { kind: 'rows' }>> {
     const { partitions, committed, topic } = this.#input
     const spans: [ScanRange, PartitionOffsets][] = []
     const unread: [number, ReadError][] = []
+    const blocked: ResolvedRange['blocked'] = []
     let removed = 0
     for (const [partition, bounds] of await this.#log.bounds(this.#log.partitions(partitions))) {
       if ('why' in bounds) {
@@ -164,6 +179,8 @@ class Tail {
         continue
       }
       const to = committed ? bounds.stable : bounds.end
+      if (committed && this.#isBlocked(partition, bounds))
+        blocked.push({ partition, offsetCount: bounds.end - to })
       const progress = this.#progress.get(partition)
       const position = progress === null ? to : (progress?.position ?? 0)
       const from = Math.min(Math.max(position, bounds.start), to)
@@ -206,7 +223,7 @@ class Tail {
       rows: found,
       records: scan.searched,
       skipped,
-      unread: unreadableMessages([...unread, ...failed]),
+      unread: [...unreadableMessages([...unread, ...failed]), ...blockedMessages(blocked)],
       notices: [...scan.notices, ...matcher.takeNotices()],
       cursor: this.cursor,
     }

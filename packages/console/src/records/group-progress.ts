@@ -1,3 +1,4 @@
+import type { GroupPartition } from '@trimaran/admin/group-snapshot'
 import { startGroupMonitor } from '../groups/group-monitor.ts'
 import type { RequestContext } from '../route.ts'
 import type { RecordLocation } from './one-record.ts'
@@ -11,20 +12,23 @@ export interface GroupNames {
 
 const groupsMax = 5
 
+const hasAcknowledgedAhead = ({ shareLag, end }: GroupPartition, startOffset: number): boolean =>
+  (shareLag ?? Infinity) < (end ?? Infinity) - startOffset
+
 /** Returns the groups that have committed past a record, and those that have not reached it. */
 export async function groupsByProgress(
   context: RequestContext,
   { topic, partition, offset }: RecordLocation,
 ): Promise<{ readonly past: GroupNames; readonly before: GroupNames }> {
-  const { groups } = await context.shared(startGroupMonitor).snapshotAll(context.client)
-  const readers = (isWanted: (committed: number) => boolean): GroupNames => {
+  const { groups } = await context.shared(startGroupMonitor).snapshotAll(context.client, topic)
+  const readers = (isWanted: (each: GroupPartition, committed: number) => boolean): GroupNames => {
     const matching = groups.filter(group =>
       group.partitions?.some(
         each =>
           each.topic === topic &&
           each.partition === partition &&
           each.offset !== null &&
-          isWanted(each.offset),
+          isWanted(each, each.offset),
       ),
     )
     return {
@@ -36,7 +40,10 @@ export async function groupsByProgress(
     }
   }
   return {
-    past: readers(committed => committed > offset),
-    before: readers(committed => committed <= offset),
+    past: readers((_, committed) => committed > offset),
+    // A share group can acknowledge records after its start offset, and does not report which.
+    before: readers(
+      (each, committed) => committed <= offset && !hasAcknowledgedAhead(each, committed),
+    ),
   }
 }

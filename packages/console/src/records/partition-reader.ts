@@ -9,7 +9,13 @@ import {
   type Batch,
   type StoredRecord,
 } from './batches.ts'
-import type { PartitionOffsets, TopicReader, ReadError } from './topic-log.ts'
+import type {
+  FetchedBatches,
+  FetchPlan,
+  PartitionOffsets,
+  TopicReader,
+  ReadError,
+} from './topic-log.ts'
 
 /**
  * The offsets from `from` (inclusive) to `to` (exclusive). `position` is the read position, in
@@ -39,6 +45,15 @@ export interface ScanContext<Row> {
   readonly isBackward: boolean
   readonly hidesAborted: boolean
   readonly fetchBytes: number
+  /** How many other partitions a reader's fetch may read ahead. */
+  readonly readAheadMax: number
+  /**
+   * The size of a reader's first backward window in offsets. A reader that finds it too large
+   * lowers it, since the other partitions probably have similar records.
+   */
+  firstWindowOffsets: number
+  /** The readers that have not been part of a fetch yet. */
+  readonly unfetched: Set<PartitionReader<Row>>
   /** A reader stops reading while its buffered rows reach this total weight (see `weightOf`). */
   readonly capacity: number
   /** A row's weight: 1, or its size in bytes if the scan limits buffered rows by size. */
@@ -74,8 +89,6 @@ interface BufferedRow<Row> {
  * share the thread.
  */
 const recordsPerYield = 4096
-/** The size of the first backward window in offsets, before record sizes are known. */
-const firstWindowOffsets = 64
 /**
  * The size of a backward window, as a fraction of what one fetch is estimated to hold. The margin
  * matters because a fetch that ends before the read position must be discarded and repeated.
@@ -100,10 +113,12 @@ export class PartitionReader<Row> {
   #gap = 0
   /** The number of records scanned so far, whether or not they matched. */
   #searched = 0
-  #windowOffsets = firstWindowOffsets
+  #windowOffsets: number | null = null
   /** Fetched but unread batches, with the next one last. */
   #window: Batch[] = []
   #windowEnd = 0
+  /** The result of the next fetch, if the fetch of another reader has read it ahead. */
+  #prefetched: FetchedBatches | null = null
   #buffered: BufferedRow<Row>[] = []
   #weight = 0
   #reachedMs: number | null = null
@@ -136,6 +151,11 @@ export class PartitionReader<Row> {
     return this.readError === null && !this.#isAtEnd
   }
 
+  /** True if the reader stopped within fetched data before it found a row. */
+  get isInterrupted(): boolean {
+    return !this.hasRow && this.#window.length > 0 && this.canRead
+  }
+
   get #isAtEnd(): boolean {
     return this.#scan.isBackward ? this.#position <= this.#low : this.#position >= this.#high
   }
@@ -165,6 +185,17 @@ export class PartitionReader<Row> {
     return row
   }
 
+  /** Frees the buffered rows and batches. `timeMs`, `span` and `searched` do not change. */
+  unread(): void {
+    const { timeMs, boundary, searched } = this.#buffered[0] as BufferedRow<Row>
+    this.#reachedMs = timeMs
+    this.#position = this.#boundary = boundary
+    this.#searched = searched
+    this.#gap = this.#weight = 0
+    this.#buffered = []
+    this.#window = []
+  }
+
   /** Fetches at most once, and reads until the reader has enough rows. */
   async advance(): Promise<void> {
     if (this.#window.length === 0) await this.#fetch()
@@ -185,15 +216,47 @@ export class PartitionReader<Row> {
       : Math.min(this.#high, Math.max(this.#position, offset))
   }
 
-  async #fetch(): Promise<void> {
-    const { log, isBackward, fetchBytes: maxBytes } = this.#scan
+  #planFetch(): FetchPlan {
+    const { isBackward } = this.#scan
     const position = this.#position
     const isStable = isBackward
       ? position <= this.#lastStableOffset
       : position < this.#lastStableOffset
     const floor = isStable ? this.#low : Math.max(this.#low, this.#lastStableOffset)
-    const offset = isBackward ? Math.max(floor, position - this.#windowOffsets) : position
-    const chunk = await log.fetch(this.partition, offset, { maxBytes, isStable })
+    const windowOffsets = (this.#windowOffsets ??= this.#scan.firstWindowOffsets)
+    const offset = isBackward ? Math.max(floor, position - windowOffsets) : position
+    return { partition: this.partition, offset, isStable }
+  }
+
+  /**
+   * No row can be returned until every partition has been fetched once. Sharing these fetches saves
+   * a round trip for most partitions of a wide topic.
+   */
+  #planReadAhead(isStable: boolean) {
+    const { log, unfetched, readAheadMax } = this.#scan
+    if (!unfetched.delete(this)) return []
+    const others = unfetched
+      .values()
+      .filter(other => log.leaderOf(other.partition) === log.leaderOf(this.partition))
+      .filter(other => other.#planFetch().isStable === isStable)
+      .take(readAheadMax)
+      .toArray()
+    for (const other of others) unfetched.delete(other)
+    return others.map(other => ({
+      ...other.#planFetch(),
+      onData: (data: FetchedBatches): void => void (other.#prefetched = data),
+    }))
+  }
+
+  async #fetch(): Promise<void> {
+    const { log, isBackward, fetchBytes: maxBytes } = this.#scan
+    const position = this.#position
+    const { offset, isStable } = this.#planFetch()
+    const readAhead = this.#planReadAhead(isStable)
+    const chunk =
+      this.#prefetched ??
+      (await log.fetch(this.partition, offset, { maxBytes, isStable, readAhead }))
+    this.#prefetched = null
     if ('why' in chunk) return this.#recover(chunk)
     this.#scan.charge({ fetched: chunk.bytes })
     const { batches } = chunk
@@ -202,11 +265,13 @@ export class PartitionReader<Row> {
       this.#window =
         end < position ? [] : batches.filter(({ header }) => header.baseOffset < position)
       const estimate = estimateWindowOffsets(batches, maxBytes)
-      if (end < position) this.#windowOffsets = Math.min(estimate, position - end)
-      else
-        this.#windowOffsets =
-          this.#window.length === 0 ? Math.max(estimate, 4 * this.#windowOffsets) : estimate
-      if (end < position) return
+      if (end < position) {
+        this.#windowOffsets = Math.min(estimate, position - end)
+        this.#scan.firstWindowOffsets = Math.min(this.#scan.firstWindowOffsets, estimate)
+        return
+      }
+      this.#windowOffsets =
+        this.#window.length === 0 ? Math.max(estimate, 4 * (position - offset)) : estimate
     } else {
       this.#window = batches.filter(({ header }) => header.baseOffset < this.#high).reverse()
     }

@@ -1,4 +1,5 @@
 /** Produces one record: either entered by the user, or an exact copy of a stored record. */
+import { hash } from 'node:crypto'
 import { ClientError, partitionForKey, type OutgoingRecord } from '@trimaran/client'
 import { decodeInput, encodings } from '@trimaran/client/encodings'
 import { ProducerPool, type RecordResult, ThrottledError } from '@trimaran/client/producer-pool'
@@ -77,6 +78,11 @@ export const produce = action({
   run: (context, input) => send(context, input, toOutgoingRecord(input)),
 })
 
+const digestsOf = ({ key, value, headers = [] }: OutgoingRecord) =>
+  [key, value, ...headers.flatMap(header => [header.key, header.value])].map(part =>
+    part === null ? null : hash('sha256', part),
+  )
+
 export const produceAgain = action({
   input: copyFields,
   permissions: ({ topic, from }) => [
@@ -106,6 +112,11 @@ export const produceAgain = action({
       ],
       warnings,
       command: `${consume} | ${produceCommand(context, input)}`,
+      // The text has only the record's size, and a recreated topic reuses its offsets.
+      basis: {
+        subject: 'The record or its destination',
+        state: [sentences, warnings, digestsOf(record)],
+      },
     }
   },
   async run(context, input) {
@@ -140,6 +151,10 @@ async function previewProduce(
       : `${value === null ? ' with' : ' and'} ${pluralize(headers.length, 'header')}`
   const partitionText = chosen === undefined ? 'any partition' : `partition ${chosen}`
   const warnings = await schemaWarnings(context, topic, { key, value, headers })
+  if (partitions.some(each => each.partitionIndex === chosen && each.leaderId < 0))
+    warnings.push(
+      `Partition ${chosen} has no leader, so the record will be rejected. The Replicas tab shows which node it is waiting for.`,
+    )
   if (keyPartition !== undefined && chosen !== keyPartition)
     warnings.push(
       `Kafka's default partitioner assigns this key to partition ${keyPartition}, so the key may end up in two partitions.`,

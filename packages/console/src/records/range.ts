@@ -2,7 +2,7 @@
  * Resolves a request's offset ranges, and encodes the cursor from which the next request resumes.
  * The server keeps no state between requests.
  */
-import { formatNumber, abbreviatedList } from '@trimaran/diagnostics/format'
+import { formatNumber, abbreviatedList, pluralize } from '@trimaran/diagnostics/format'
 import { flag, integer, listOf, long, oneOf, optional, text, type Input } from '../input.ts'
 import { HttpError } from '../http-error.ts'
 import { filterLengthMax } from './filter-parser.ts'
@@ -90,6 +90,8 @@ export interface ResolvedRange {
    * unchanged.
    */
   readonly carriedOver: ScanRange[]
+  /** The offsets in the range that `committed` leaves out, because a transaction is open. */
+  readonly blocked: { readonly partition: number; readonly offsetCount: number }[]
 }
 
 /**
@@ -120,7 +122,7 @@ export async function resolveRange(
     partitions,
     hasNewPartitions ? timesMs.filter(each => each !== undefined) : [],
   )
-  const range: ResolvedRange = { spans: [], unreadable: [], carriedOver: [] }
+  const range: ResolvedRange = { spans: [], unreadable: [], carriedOver: [], blocked: [] }
   for (const partition of partitions) {
     const bounds = reported.get(partition) as PartitionOffsets | ReadError
     const span = cursorSpans.get(partition)
@@ -136,11 +138,14 @@ export async function resolveRange(
       (sinceMs === undefined ? 0 : bounds.offsetsForTimes[0]) ?? 0,
     )
     const last = Math.min(
-      end,
+      bounds.end,
       toOffset + 1,
-      (untilMs === undefined ? end : bounds.offsetsForTimes.at(-1)) ?? end,
+      (untilMs === undefined ? undefined : bounds.offsetsForTimes.at(-1)) ?? Infinity,
     )
-    const to = Math.max(from, last)
+    const to = Math.max(from, Math.min(end, last))
+    // A cursor's span that ends earlier was limited by the range, not by this transaction.
+    if (last > to && (span?.to ?? to) >= to)
+      range.blocked.push({ partition, offsetCount: last - to })
     range.spans.push([span ?? { partition, from, position: isBackward ? to : from, to }, bounds])
   }
   return range
@@ -157,6 +162,17 @@ export const unreadableMessages = (
     )
     return `${entries.length === 1 ? 'Partition' : 'Partitions'} ${names} could not be read: ${why}.`
   })
+
+/** Says which records an open transaction keeps out of a range, which would seem complete. */
+export function blockedMessages(blocked: ResolvedRange['blocked']): string[] {
+  if (blocked.length === 0) return []
+  const names = abbreviatedList(blocked.map(({ partition }) => String(partition)))
+  const subject = blocked.length === 1 ? `Partition ${names} has` : `Partitions ${names} have`
+  const count = blocked.reduce((sum, { offsetCount }) => sum + offsetCount, 0)
+  return [
+    `${subject} an open transaction, so up to ${pluralize(count, 'later record is', 'later records are')} left out. Show aborted records to include them.`,
+  ]
+}
 
 /** Explains why the range is empty; null if it is not. */
 export function emptyRangeMessage(

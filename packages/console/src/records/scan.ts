@@ -38,12 +38,15 @@ const fetchBytesMax = 256 * 1024
 const fetchBytesMin = 16 * 1024
 /**
  * Memory limits, divided among the readers: fetched bytes, and rows of up to 4 KB each. Each reader
- * gets a minimum, so a topic with more than 500 partitions exceeds these totals.
+ * gets a minimum, but only about one reader per requested row holds data, and a page has at most
+ * 500 rows.
  */
 const bufferedBytesMax = 8 * 1024 * 1024
 const bufferedRowsMax = 2000
 const bufferedRowsPerReaderMin = 4
 const bufferedRowBytesMax = 4 * 1024 * 1024
+/** The size of the first backward window in offsets, before record sizes are known. */
+const firstWindowOffsets = 64
 /** Lets the first page of a topic load without throttling. */
 const burstBytes = 2 * 1024 * 1024
 const noticesMax = 20
@@ -51,6 +54,9 @@ const noticesMax = 20
 export class Scan<Row> {
   readonly #options: ScanOptions<Row>
   readonly #readers: PartitionReader<Row>[]
+  /** The readers that had buffered rows after their last read. */
+  readonly #holders = new Set<PartitionReader<Row>>()
+  #lastReader: PartitionReader<Row> | undefined
   readonly #startMs = performance.now()
   readonly #rate: TokenBucket
   readonly #notices = new Set<string>()
@@ -68,11 +74,15 @@ export class Scan<Row> {
     this.#rate = new TokenBucket(budget.bytesPerSecond, burstBytes, this.#startMs)
     const perReader = (total: number, min: number, max: number): number =>
       Math.min(max, Math.max(min, Math.floor(total / spans.length)))
+    const fetchBytes = bytesOf
+      ? fetchBytesMax
+      : perReader(bufferedBytesMax, fetchBytesMin, fetchBytesMax)
     const context: ScanContext<Row> = {
       ...options,
-      fetchBytes: bytesOf
-        ? fetchBytesMax
-        : perReader(bufferedBytesMax, fetchBytesMin, fetchBytesMax),
+      fetchBytes,
+      readAheadMax: Math.floor(fetchBytesMax / fetchBytes) - 1,
+      firstWindowOffsets,
+      unfetched: new Set(),
       capacity: bytesOf
         ? bufferedRowBytesMax
         : perReader(bufferedRowsMax, bufferedRowsPerReaderMin, budget.rows),
@@ -89,6 +99,7 @@ export class Scan<Row> {
       notice: message => this.notice(message),
     }
     this.#readers = spans.map(([span, bounds]) => new PartitionReader(context, span, bounds))
+    for (const reader of this.#readers) if (reader.canRead) context.unfetched.add(reader)
   }
 
   /** Yields after each step, even without rows, so that the caller can report progress. */
@@ -111,8 +122,30 @@ export class Scan<Row> {
       if (reader === undefined || this.#rows === budget.rows) return
       const waitMs = this.#rate.waitMs(performance.now())
       if (waitMs > 0) await sleep(waitMs, undefined, { signal })
-      await reader.advance()
+      // Finish the fetched data first, or a throttled scan would hold some of every partition.
+      if (this.#lastReader?.isInterrupted !== true) this.#lastReader = reader
+      await this.#lastReader.advance()
+      this.#holders.add(this.#lastReader)
+      this.#dropUnneededRows()
     }
+  }
+
+  /**
+   * A reader cannot contribute to the page if as many others as there are rows left have an earlier
+   * row. Dropping its rows therefore costs no second fetch.
+   */
+  #dropUnneededRows(): void {
+    let last: PartitionReader<Row> | undefined
+    for (const reader of this.#holders) {
+      if (!reader.hasRow) this.#holders.delete(reader)
+      else if (last === undefined || this.#rankOf(reader) >= this.#rankOf(last)) last = reader
+    }
+    if (this.#holders.size > this.#options.budget.rows - this.#rows) last?.unread()
+  }
+
+  /** Rows with a lower rank come first. */
+  #rankOf({ timeMs }: PartitionReader<Row>): number {
+    return (this.#options.isBackward ? -1 : 1) * (timeMs ?? 0)
   }
 
   /**
@@ -120,13 +153,13 @@ export class Scan<Row> {
    * may have an earlier row.
    */
   #nextReader(mayRead: boolean): PartitionReader<Row> | undefined {
-    const { isBackward, bytesOf } = this.#options
+    const { bytesOf } = this.#options
     let best: PartitionReader<Row> | undefined
     let bestRank = Infinity
     for (const reader of this.#readers) {
       if (!reader.hasRow && !(mayRead && reader.canRead)) continue
       if (bytesOf !== undefined || reader.timeMs === null) return reader
-      const rank = isBackward ? -reader.timeMs : reader.timeMs
+      const rank = this.#rankOf(reader)
       if (rank < bestRank || (rank === bestRank && reader.hasRow && best?.hasRow === false))
         [best, bestRank] = [reader, rank]
     }

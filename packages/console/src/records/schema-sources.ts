@@ -8,7 +8,11 @@ import {
 } from '@trimaran/registry/rest-client'
 import { SchemaError } from '@trimaran/schema/format'
 import { parsedMemoryBytes } from '@trimaran/schema/memory-estimate'
-import { externalTransport, registryTimeoutMs } from '../schemas/registry-access.ts'
+import {
+  explainExternalFailure,
+  externalTransport,
+  registryTimeoutMs,
+} from '../schemas/registry-access.ts'
 import { parseRecordSchema, referencesMax, type Schema, schemaBytesMax } from './record-schema.ts'
 import { loadFromDirectory } from './schema-directory.ts'
 
@@ -53,8 +57,9 @@ export class Schemas {
       if (schema !== null) return schema
     } catch (error) {
       if (!(error instanceof SchemaError || error instanceof RegistryClientError)) throw error
-      const problem = `${subject} cannot be used: ${error.message}.`
-      return { format: 'none', problem, isAbsent: false }
+      const isExternal = schemaRegistryUrl && error instanceof RegistryClientError
+      const reason = isExternal ? explainExternalFailure(error) : `${error.message}.`
+      return { format: 'none', problem: `${subject} cannot be used: ${reason}`, isAbsent: false }
     }
     const sources = [
       schemaDir && 'console.schema.dir',

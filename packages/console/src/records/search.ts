@@ -5,6 +5,7 @@
 import { integer, optional, rowsMax, type Input } from '../input.ts'
 import type { RequestContext } from '../route.ts'
 import {
+  blockedMessages,
   encodeCursor,
   filterField,
   offsetsLeft,
@@ -128,7 +129,11 @@ function computeCoverage<Row>(
     offsets: spans.reduce((sum, { from, to }) => sum + to - from, 0),
     offsetsLeft: spans.reduce((sum, span) => sum + offsetsLeft(span, isBackward), 0),
     cursor: encodeCursor({ topicId: log.id, isBackward, spans }),
-    notices: [...unreadableMessages([...range.unreadable, ...scan.unreadable]), ...scan.notices],
+    notices: [
+      ...unreadableMessages([...range.unreadable, ...scan.unreadable]),
+      ...blockedMessages(range.blocked),
+      ...scan.notices,
+    ],
   }
 }
 

@@ -35,6 +35,23 @@ export interface FetchedBatches {
   readonly bytes: number
 }
 
+/** With `isStable`, a fetch stops at the last stable offset and reports aborted transactions. */
+export interface FetchPlan {
+  readonly partition: number
+  readonly offset: number
+  readonly isStable: boolean
+}
+
+interface FetchOptions extends Pick<FetchPlan, 'isStable'> {
+  /** The limit for each partition. */
+  readonly maxBytes: number
+  /**
+   * Other partitions to fetch in the same request, which must have the same leader and `isStable`.
+   * Each callback is called only if its partition's first batch fits in `maxBytes`.
+   */
+  readonly readAhead?: readonly (FetchPlan & { readonly onData: (data: FetchedBatches) => void })[]
+}
+
 /** The reason why a partition is currently unreadable, such as "node 2 is not responding". */
 export interface ReadError {
   readonly why: string
@@ -115,7 +132,7 @@ export class TopicReader {
     this.#leaders = new Map(metadata.partitions.map(each => [each.partitionIndex, each.leaderId]))
   }
 
-  #leaderOf(partition: number): number {
+  leaderOf(partition: number): number {
     return this.#leaders.get(partition) ?? -1
   }
 
@@ -127,28 +144,34 @@ export class TopicReader {
     let pending = partitions
     for (let attempt = 0; attempt < 2 && pending.length > 0; attempt++) {
       if (attempt > 0) await sleep(retryBackoffMs).then(() => this.#refresh())
-      const groups = [...Map.groupBy(pending, each => this.#leaderOf(each))]
+      const groups = [...Map.groupBy(pending, each => this.leaderOf(each))]
       const requested = groups.filter(([leader]) => leader >= 0 && !this.#unresponsive.has(leader))
+      const responsive = new Set<number>()
       const responses = await collectWithinTimeout(
-        requested.map(([id, leaderPartitions]) => this.#boundsAt(id, leaderPartitions, timesMs)),
+        requested.map(([id, leaderPartitions]) =>
+          this.#boundsAt(id, leaderPartitions, timesMs, () => responsive.add(id)),
+        ),
       )
       for (const [leader, leaderPartitions] of groups) {
         const result = responses[requested.findIndex(([id]) => id === leader)]
         if (result === undefined && leader >= 0) this.#unresponsive.add(leader)
-        for (const each of leaderPartitions)
-          reported.set(each, result?.get(each) ?? leaderUnavailable(leader))
+        const isLookupSlow = result === undefined && responsive.has(leader)
+        const failure = isLookupSlow ? slowTimeLookup(leader) : leaderUnavailable(leader)
+        for (const each of leaderPartitions) reported.set(each, result?.get(each) ?? failure)
       }
       pending = pending.filter(
-        each => 'why' in reported.get(each)! && !this.#unresponsive.has(this.#leaderOf(each)),
+        each => 'why' in reported.get(each)! && !this.#unresponsive.has(this.leaderOf(each)),
       )
     }
     return reported
   }
 
+  /** Calls `onLogEnds` once the leader has reported everything but the offsets for times. */
   async #boundsAt(
     leaderId: number,
     partitions: readonly number[],
     timesMs: readonly number[],
+    onLogEnds: () => void,
   ): Promise<Map<number, PartitionOffsets | ReadError>> {
     const wanted = partitions.map(partition => ({ topic: this.name, partition }))
     const listOffsets = async (timestamp: number, readCommitted = false) => {
@@ -159,8 +182,12 @@ export class TopicReader {
     }
     const responses = await Promise.all([
       listOffsets(earliest),
-      listOffsets(latest, true),
       listOffsets(latest),
+      // This comes second, or records that arrive in between would look like an open transaction.
+      listOffsets(latest, true).then(stableOffsets => {
+        if (timesMs.length > 0) onLogEnds()
+        return stableOffsets
+      }),
       ...timesMs.map(each => listOffsets(each)),
     ]).catch(ignoreConnectionError)
     if (responses === null) return new Map()
@@ -170,11 +197,9 @@ export class TopicReader {
         const codes = reported.map(each => each?.errorCode ?? errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
         const errorCode = codes.find(code => code !== errorCodes.NONE)
         if (errorCode !== undefined) return [partition, this.#toReadError(errorCode)]
-        const [start = 0, stable = 0, end = 0, ...rest] = reported.map(each => each?.offset ?? 0)
-        return [
-          partition,
-          { start, stable, end, offsetsForTimes: rest.map(at => (at < 0 ? end : at)) },
-        ]
+        const [start = 0, end = 0, stable = 0, ...rest] = reported.map(each => each?.offset ?? 0)
+        const offsetsForTimes = rest.map(at => (at < 0 ? end : at))
+        return [partition, { start, stable: Math.min(stable, end), end, offsetsForTimes }]
       }),
     )
   }
@@ -189,6 +214,10 @@ export class TopicReader {
           topic: this.name,
         },
       )
+    if (errorCode === errorCodes.KAFKA_STORAGE_ERROR)
+      return {
+        why: 'the leader could not read its disk or tiered storage (KAFKA_STORAGE_ERROR); see the Overview for the cause',
+      }
     const isOutOfRange = errorCode === errorCodes.OFFSET_OUT_OF_RANGE
     return {
       why: `the leader returned ${errorInfo(errorCode).name}`,
@@ -197,27 +226,29 @@ export class TopicReader {
     }
   }
 
-  /**
-   * Fetches at least one batch. With `isStable`, it uses read_committed, which stops at the last
-   * stable offset and reports aborted transactions.
-   */
+  /** Fetches at least one batch. */
   async fetch(
     partition: number,
     offset: number,
-    { maxBytes, isStable }: { readonly maxBytes: number; readonly isStable: boolean },
+    options: FetchOptions,
   ): Promise<FetchedBatches | ReadError> {
     for (let attempt = 1; ; attempt++) {
-      const leaderId = this.#leaderOf(partition)
+      const leaderId = this.leaderOf(partition)
       if (this.#unresponsive.has(leaderId)) return leaderUnavailable(leaderId)
       const startMs = performance.now()
       const chunk =
         leaderId < 0
           ? null
-          : await this.#fetchAt(leaderId, partition, offset, maxBytes, isStable).catch(
+          : await this.#fetchAt(leaderId, partition, offset, options).catch(
               (error: unknown) =>
                 tooLargeToRelay(error, leaderId, offset) ?? ignoreConnectionError(error),
             )
-      if (chunk !== null && (!('why' in chunk) || chunk.isPermanent === true)) return chunk
+      if (chunk !== null && !('why' in chunk)) return chunk
+      // While another partition has records, a leader does not wait for this one's download from
+      // tiered storage. A batch that is too large to relay may also be that of the other partition.
+      if (chunk !== null && options.readAhead?.length)
+        return this.fetch(partition, offset, { ...options, readAhead: [] })
+      if (chunk?.isPermanent === true) return chunk
       if (chunk === null && performance.now() - startMs >= responseTimeoutMs)
         this.#unresponsive.add(leaderId)
       if (attempt === attemptsMax) return chunk ?? leaderUnavailable(leaderId)
@@ -230,32 +261,50 @@ export class TopicReader {
     leaderId: number,
     partition: number,
     fetchOffset: number,
-    maxBytes: number,
-    isStable: boolean,
+    { maxBytes, isStable, readAhead = [] }: FetchOptions,
   ): Promise<FetchedBatches | ReadError> {
     const leader = await this.#client.broker(leaderId)
-    const partitions = [{ partition, fetchOffset, partitionMaxBytes: maxBytes }]
+    const partitions = [{ partition, offset: fetchOffset }, ...readAhead].map(each => ({
+      partition: each.partition,
+      fetchOffset: each.offset,
+      partitionMaxBytes: maxBytes,
+    }))
     const request = {
       maxWaitMs: fetchWaitMs,
       minBytes: 1,
-      maxBytes,
+      maxBytes: maxBytes * partitions.length,
       isolationLevel: isStable ? 1 : 0,
       topics: [{ topic: this.name, topicId: this.id, partitions }],
       rackId: '',
     }
     const response = await leader.request(apis.fetch, request, fetchTimeoutMs)
-    const data = response.responses[0]?.partitions[0]
+    const results = response.responses.flatMap(each => each.partitions)
+    const resultOf = (index: number) => results.find(each => each.partitionIndex === index)
+    const split = (result: (typeof results)[number] | undefined) => {
+      const fetched = result?.records ?? new Uint8Array()
+      // A copy does not keep the records of the other partitions in memory.
+      const isCopied = readAhead.length > 0 && fetched.length <= maxBytes
+      const records = isCopied ? Buffer.from(fetched) : fetched
+      const aborted = isStable ? (result?.abortedTransactions ?? []) : null
+      return { batches: splitIntoBatches(records, aborted), bytes: records.length }
+    }
+    // Any of these partitions that has an error reports it when it is fetched by itself.
+    for (const other of readAhead) {
+      const { batches, bytes } = split(resultOf(other.partition))
+      if (typeof batches !== 'string' && batches.length > 0 && bytes <= maxBytes)
+        other.onData({ batches, bytes })
+    }
+    const data = resultOf(partition)
     const errorCode = response.errorCode || (data?.errorCode ?? errorCodes.NONE)
     if (errorCode !== errorCodes.NONE) return this.#toReadError(errorCode)
-    const records = data?.records ?? new Uint8Array()
-    const batches = splitIntoBatches(records, isStable ? (data?.abortedTransactions ?? []) : null)
+    const { batches, bytes } = split(data)
     if (typeof batches === 'string') return { why: `offset ${fetchOffset} is in ${batches}` }
-    if (batches.length > 0) return { batches, bytes: records.length }
+    if (batches.length > 0) return { batches, bytes }
     return {
       why:
         response.throttleTimeMs > 0
           ? 'your fetch quota is exceeded'
-          : `the leader returned no records at offset ${fetchOffset}`,
+          : `the leader returned no records at offset ${fetchOffset} in time; ${slowStorageText}`,
     }
   }
 }
@@ -283,6 +332,12 @@ export async function openForReading(
 
 export const topicRecreated = (topic: string): HttpError =>
   new HttpError(409, `${topic} was deleted and recreated during the search. Start again.`)
+
+const slowStorageText = 'its disk or tiered storage may be slow or unavailable'
+
+const slowTimeLookup = (leaderId: number): ReadError => ({
+  why: `node ${leaderId} did not find the offset for this time soon enough; ${slowStorageText}`,
+})
 
 const leaderUnavailable = (leaderId: number): ReadError => ({
   why: leaderId < 0 ? 'there is no leader' : `node ${leaderId} is not responding`,

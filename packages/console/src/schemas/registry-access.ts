@@ -3,6 +3,7 @@ import type { ClusterClient } from '@trimaran/client'
 import { apis, errorCodes } from '@trimaran/protocol'
 import { httpTransport, RegistryClient, RegistryClientError } from '@trimaran/registry/rest-client'
 import { HttpError, permissionDenied } from '../http-error.ts'
+import { describeOutage } from '../outage.ts'
 import type { RequestContext } from '../route.ts'
 
 export type RegistryKind = 'built-in' | 'external'
@@ -12,12 +13,23 @@ export const registryTimeoutMs = 3000
 const browseTimeoutMs = 10_000
 
 /** Errors name the setting instead of the URL, which users may not be authorized to see. */
+const urlSetting = 'console.schema.registry.url'
+
 export const externalTransport = (url: string, responseBytesMax?: number) =>
-  httpTransport(url, {
-    label: 'console.schema.registry.url',
-    timeoutMs: registryTimeoutMs,
-    responseBytesMax,
-  })
+  httpTransport(url, { label: urlSetting, timeoutMs: registryTimeoutMs, responseBytesMax })
+
+const isUnavailable = ({ failure, status }: RegistryClientError): boolean =>
+  failure === 'unreachable' || (status ?? 0) >= 500
+
+/** Returns the error's message with a full stop, followed by what to check if that is known. */
+export function explainExternalFailure(error: RegistryClientError): string {
+  const { message, failure, status } = error
+  if (status === 401 || status === 403) return `${message}. Check the credentials in ${urlSetting}.`
+  if (isUnavailable(error)) return `${message}. Check that the registry is running and healthy.`
+  if (status === 404 || failure === 'notJson')
+    return `${message}. Check that ${urlSetting} is the address of a schema registry.`
+  return `${message}.`
+}
 
 /**
  * Runs `read` if the user has READ on the schemas topic. Returns null if there is no registry.
@@ -41,7 +53,15 @@ export async function browseRegistry<T>(
     if (!(error instanceof RegistryClientError)) throw error
     if (url === null && error.status === 403)
       throw permissionDenied(['read', 'topic', schemasTopic])
-    throw new HttpError(503, `Schemas cannot be loaded: ${error.message}.`)
+    const reason = url === null ? `${error.message}.` : explainExternalFailure(error)
+    // The built-in registry stores its schemas in the cluster, so it fails when the cluster does.
+    const causes = url === null && isUnavailable(error) ? await describeOutage(context) : []
+    throw new HttpError(
+      503,
+      causes.length === 0
+        ? `Schemas cannot be loaded: ${reason}`
+        : `Schemas cannot be loaded. ${causes.join(' ')} Details: ${reason}`,
+    )
   }
 }
 

@@ -1,5 +1,7 @@
 /** The read-only routes of the Schemas screen. */
+import { tableFilter } from '@trimaran/common/table-filter'
 import {
+  nullIfNotFound,
   type RegistryClient,
   RegistryClientError,
   type SchemaReference,
@@ -84,10 +86,11 @@ async function listSubjects(
   { search, topic, ...range }: Input<typeof listFields>,
 ): Promise<Page<SubjectRow> & { readonly registry: RegistryKind | null }> {
   const list = await browseRegistry(context, async (client, registry) => {
-    const wanted = search.toLowerCase()
+    // Only names are matched, because the other columns cost a registry request per subject.
+    const matches = tableFilter(search)
     const subjects = (await client.subjects())
       .filter(subject => topic === undefined || belongsTo(subject, topic))
-      .filter(subject => subject.toLowerCase().includes(wanted))
+      .filter(subject => matches([subject]))
     const page = paginate(subjects.toSorted(), range)
     const rows: SubjectRow[] = []
     while (rows.length < page.rows.length) {
@@ -115,10 +118,7 @@ async function describeSubject(
   { subject, version, compare }: Input<typeof subjectFields>,
 ): Promise<SubjectDetails> {
   const details = await browseRegistry(context, async client => {
-    const listed = await client.versions(subject).catch((error: unknown) => {
-      if (error instanceof RegistryClientError && error.status === 404) return []
-      throw error
-    })
+    const listed = (await client.versions(subject).catch(nullIfNotFound)) ?? []
     const versions = listed.toSorted((a, b) => a - b)
     const latest = versions.at(-1)
     if (latest === undefined) throw new HttpError(404, `Subject ${subject} does not exist.`)

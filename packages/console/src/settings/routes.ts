@@ -23,7 +23,13 @@ import { loadAuthorizedView } from '../authorized-view.ts'
 import { throwOnValidationError } from '../topics/checks.ts'
 import { byName, buildTopicRow } from '../topics/rows.ts'
 import { nodeIdsOf } from '../reassignments/status.ts'
-import { convertToKeyUnit, describeChange, type DescribedConfigs } from './effects.ts'
+import { connectionLimitWarnings, isConnectionLimit } from './connection-limits.ts'
+import {
+  convertToKeyUnit,
+  describeChange,
+  type Affected,
+  type DescribedConfigs,
+} from './effects.ts'
 
 export type Source = keyof typeof configSources | 'unknown'
 
@@ -194,13 +200,34 @@ async function fetchReplicationFactor(
   return view.topics[0] === undefined ? null : buildTopicRow(view, view.topics[0]).replicationFactor
 }
 
+/** `allNodes` is given for a cluster-wide change, which skips a node with its own value. */
+async function lockoutWarnings(
+  context: RequestContext,
+  { of, name, settings }: Input<typeof changeFields>,
+  allNodes: readonly Required<Affected>[] | undefined,
+): Promise<string[]> {
+  const warnings: string[] = []
+  for (const [key, value] of settings) {
+    if (of !== 'node' || value === null || !isConnectionLimit(key)) continue
+    const isOverride = (config: DescribedConfigs[number]): boolean =>
+      config.name === key && config.configSource === configSources.broker
+    const nodeIds = allNodes
+      ?.filter(({ configs }) => !configs.some(isOverride))
+      .map(({ nodeId }) => nodeId) ?? [Number(name)]
+    const isOverriddenEverywhere = nodeIds.length === 0 && (allNodes?.length ?? 0) > 0
+    if (isOverriddenEverywhere) continue
+    warnings.push(...(await connectionLimitWarnings(context, key, Number(value), nodeIds)))
+  }
+  return warnings
+}
+
 async function previewChanges(context: RequestContext, input: Input<typeof changeFields>) {
   // The config tables are large, and no other route needs them.
-  const [{ brokerKeyProblems, builtInDefault, withTopicKeySuggestion }, { ignoredKeyWarnings }] =
-    await Promise.all([
-      import('@trimaran/config/dynamic-keys'),
-      import('@trimaran/config/ignored-keys'),
-    ])
+  const [keyRules, { ignoredKeyWarnings }] = await Promise.all([
+    import('@trimaran/config/dynamic-keys'),
+    import('@trimaran/config/ignored-keys'),
+  ])
+  const { brokerKeyProblems, builtInDefault, withTopicKeySuggestion } = keyRules
   const changes = [...input.settings]
   if (changes.length === 0)
     throw new HttpError(400, 'settings is empty, so there is nothing to change.')
@@ -238,16 +265,20 @@ async function previewChanges(context: RequestContext, input: Input<typeof chang
       ]
     : []
   const ignored = input.of === 'node' ? [...keyProblems, ...ignoredKeyWarnings(keysToSet)] : []
-  const warnings = [
-    ...new Set([...losses, ...steps.flatMap(step => step.warnings), ...ignored, ...unread]),
-  ]
+  const replaced = cluster !== null && (await context.isTrimaran()) ? (configs ?? []) : []
+  const lostDefaults = replaced
+    .filter(({ name }) => keysToSet.includes(name))
+    .flatMap(({ name, value }) => keyRules.lostDefaultWarnings(name, value))
+  const risks = steps.flatMap(step => step.warnings)
+  const warnings = [...new Set([...losses, ...risks, ...lostDefaults, ...ignored, ...unread])]
   const rollbackChanges = changes.map(([key]): ConfigChange => [
     key,
     configs?.find(each => each.name === key && each.configSource === source)?.value ?? null,
   ])
   return {
     sentences,
-    warnings,
+    // The connection counts change constantly, so these warnings are not part of the basis.
+    warnings: [...warnings, ...(await lockoutWarnings(context, input, cluster?.nodes))],
     command: commandOfChanges(
       context,
       input,

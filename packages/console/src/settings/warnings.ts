@@ -2,7 +2,7 @@
  * Warnings about risky config changes. Broker keys are first mapped to their topic-level
  * equivalents.
  */
-import { pluralize, formatDuration, formatSize } from '@trimaran/diagnostics/format'
+import { formatDuration, formatSize } from '@trimaran/diagnostics/format'
 
 const topicKeys: ReadonlyMap<string, string> = new Map([
   ['log.retention.ms', 'retention.ms'],
@@ -18,7 +18,7 @@ const unsyncedWarning =
   'Unless flush.messages is 1, a power failure can then lose acks=all writes whose replicas share a machine.'
 const asTopicKey = (key: string): string => topicKeys.get(key) ?? key
 
-/** `replicas` is the replication factor of the affected topics, or null if it is unknown. */
+/** `replicas` is the lowest replication factor of the affected topics, or null if it is unknown. */
 export function settingWarnings(key: string, rawValue: string, replicas: number | null): string[] {
   const value = rawValue.trim().toLowerCase()
   const number = Number(value)
@@ -32,7 +32,7 @@ export function settingWarnings(key: string, rawValue: string, replicas: number 
     case 'min.insync.replicas':
       if (replicas !== null && replicas > 1 && number >= replicas)
         return [
-          `With ${pluralize(replicas, 'replica')}, writes with acks=all fail whenever one of them is down, even during a restart.`,
+          `With ${number}${number > replicas ? ' or fewer' : ''} replicas, writes with acks=all fail whenever one of them is down, even during a restart.`,
         ]
       return number === 1 && replicas !== 1
         ? ['A write with acks=all may then be acknowledged while only one node has it.']

@@ -18,6 +18,7 @@ import { action } from '../route.ts'
 import { settingWarnings } from '../settings/warnings.ts'
 import { loadAuthorizedView } from '../authorized-view.ts'
 import { throwOnValidationError } from './checks.ts'
+import { placementWarnings } from './placement-warnings.ts'
 import { buildTopicRow } from './rows.ts'
 
 const newTopic = {
@@ -68,6 +69,9 @@ export const createTopic = action({
               'With one replica, a partition is offline while its node is down, and is lost if the disk fails.',
             ]
           : []),
+        ...(replicas === undefined
+          ? []
+          : placementWarnings(await loadAuthorizedView(context, []), replicas)),
         ...[...settings].flatMap(([key, value]) => settingWarnings(key, value, replicas ?? null)),
       ],
       command: equivalentCommand(context, 'topics create', [topic], options),
@@ -124,6 +128,11 @@ export const addPartitions = action({
       ],
       warnings: [
         'Most keys will map to a different partition, so per-key ordering is not preserved across the change. This cannot be undone.',
+        ...new Set(
+          names.flatMap(name =>
+            placementWarnings(view, buildTopicRow(view, view.topic(name)).replicationFactor),
+          ),
+        ),
         ...(names.some(name => view.topic(name).isInternal)
           ? [
               'Groups and transactions are mapped to coordinators by the partition count of their internal topic, so they would lose their state.',
@@ -162,17 +171,21 @@ export const deleteTopic = action({
   permissions: ({ topic }) => [['delete', 'topic', topic]],
   async preview(context, { topic: name }) {
     const view = await loadAuthorizedView(context, [name])
+    const { topicId } = view.topic(name)
     const row = buildTopicRow(view, view.topic(name))
     const downNodes = row.brokerIds.filter(
       id => view.downNodes.includes(id) || !view.brokers.some(each => each.nodeId === id),
     )
-    const size = row.sizeBytes ? ` (${formatSize(row.sizeBytes)} across all replicas)` : ''
+    const isPartial =
+      downNodes.length > 0 || row.brokerIds.some(id => view.unresponsiveNodes.includes(id))
+    const scope = isPartial ? 'on the nodes that respond' : 'across all replicas'
+    const size = row.sizeBytes ? ` (${formatSize(row.sizeBytes)} ${scope})` : ''
     const records = row.records ? `about ${pluralize(row.records, 'record')}` : 'all its records'
     return {
       sentences: [
         `Deletes ${name} with its ${pluralize(row.partitionCount, 'partition')} and ${records}${size}.`,
         ...(row.remoteBytes
-          ? [`This includes ${formatSize(row.remoteBytes)} in tiered storage.`]
+          ? [`Its ${formatSize(row.remoteBytes)} in tiered storage is deleted too.`]
           : []),
         'The offsets that groups have committed for it are deleted too.',
       ],
@@ -182,7 +195,9 @@ export const deleteTopic = action({
               'This is an internal topic that stores schemas or the state of groups or transactions.',
             ]
           : []),
-        ...(row.rates.records ? ['Producers are writing to it right now.'] : []),
+        ...(view.statsOf(view.topic(name)).hasWrites
+          ? ['Producers are writing to it right now.']
+          : []),
         ...(downNodes.length > 0
           ? [
               `The files on ${formatNodeList(downNodes)} remain until ${downNodes.length === 1 ? 'it is' : 'they are'} back.`,
@@ -192,14 +207,13 @@ export const deleteTopic = action({
       command: equivalentCommand(context, 'topics delete', [name]),
       confirm: name,
       // The ID differs if the topic was deleted and created again.
-      basis: {
-        subject: `The topic ${name}`,
-        state: [view.topic(name).topicId, row.partitionCount],
-      },
+      basis: { subject: `The topic ${name}`, state: [topicId, row.partitionCount] },
+      topicId,
     }
   },
-  async run(context, { topic }) {
-    for (const result of await deleteTopics(context.client, [topic])) requireSuccess(result)
+  async run(context, { topic }, { topicId }) {
+    const results = await deleteTopics(context.client, [{ name: topic, topicId }])
+    for (const result of results) requireSuccess(result)
     return { sentence: `Deleted ${topic}.` }
   },
 })

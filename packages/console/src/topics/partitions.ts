@@ -112,7 +112,7 @@ export async function fetchPartitionGroupOffsets(
   context: RequestContext,
   { topic, partition }: { readonly topic: string; readonly partition: number },
 ) {
-  const { groups } = await context.shared(startGroupMonitor).snapshotAll(context.client)
+  const { groups } = await context.shared(startGroupMonitor).snapshotAll(context.client, topic)
   const readers = groups.flatMap(({ groupId: group, partitions }) => {
     const position = partitions?.find(each => each.topic === topic && each.partition === partition)
     return position === undefined || position.offset === null

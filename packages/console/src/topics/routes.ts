@@ -1,5 +1,6 @@
 /** The console's routes for the topic list and the page of one topic. */
 import type { NodeId } from '@trimaran/common'
+import { tableFilter } from '@trimaran/common/table-filter'
 import { equivalentCommand } from '../equivalent-command.ts'
 import {
   flag,
@@ -13,7 +14,6 @@ import {
   text,
 } from '../input.ts'
 import { sum } from '../node-sample.ts'
-import { sumRates } from '../rates.ts'
 import type { Permission } from '../permissions.ts'
 import { get, stream } from '../route.ts'
 import { loadAuthorizedView } from '../authorized-view.ts'
@@ -25,7 +25,14 @@ import {
   fetchPartitionGroupOffsets,
   streamPartitionSnapshots,
 } from './partitions.ts'
-import { byName, namesState, buildTopicRow, topicRows, worstFirst, type TopicRow } from './rows.ts'
+import {
+  byName,
+  stateLabelsOf,
+  buildTopicRow,
+  topicRows,
+  worstFirst,
+  type TopicRow,
+} from './rows.ts'
 
 const measures = {
   partitions: row => row.partitionCount,
@@ -77,13 +84,13 @@ const topics = get({
   },
   async handle(context, input) {
     const [userView, all] = await Promise.all([loadAuthorizedView(context), topicRows(context)])
-    const searchText = input.filter.trim().toLowerCase()
+    const matches = tableFilter(input.filter)
     const names = input.names && new Set(input.names)
-    const isWanted = (name: string): boolean =>
-      name.toLowerCase().includes(searchText) && (names?.has(name) ?? true)
+    const isWanted = (name: string, labels?: (string | null)[]): boolean =>
+      matches([name], labels) && (names?.has(name) ?? true)
     const matching = all.filter(
       row =>
-        (isWanted(row.name) || namesState(searchText, row)) &&
+        isWanted(row.name, stateLabelsOf(row, input.filter)) &&
         (input.node === undefined || row.brokerIds.includes(input.node)),
     )
     // An internal topic is never hidden while it has a problem that affects clients.
@@ -99,12 +106,13 @@ const topics = get({
         name,
         awaited: [...new Set(parts.map(each => each.nodeId))].sort((a, b) => a - b),
       }))
+    const listed = new Set(rows.map(row => row.name))
     return {
       ...paginate(rows, input),
       hasTieredTopics: all.some(row => row.remoteBytes !== null),
       hiddenCount: matching.length - rows.length,
       partitionCount: sum(rows.map(row => row.partitionCount)),
-      rates: sumRates(rows.map(row => row.rates)),
+      rates: userView.totalRates(userView.topics.filter(({ name }) => listed.has(name ?? ''))),
       deletions: deletions.sort(byName).slice(0, input.limit),
       /** The unresponsive nodes. */
       silent: userView.unresponsiveNodes,
@@ -130,16 +138,17 @@ const topic = get({
       context.denialReason([['alter', 'cluster']]),
     ])
     const row = buildTopicRow(view, found)
+    const { traffic, isTrafficKnown } = view.statsOf(found)
     const summarizeNode = (nodeId: NodeId) => ({
       nodeId,
       replicaCount: found.partitions.filter(each => each.replicaNodes.includes(nodeId)).length,
       leaderCount: found.partitions.filter(each => each.leaderId === nodeId).length,
-      sizeBytes: view.bytesOn(nodeId, found),
+      sizeBytes: view.unresponsiveNodes.includes(nodeId) ? null : view.bytesOn(nodeId, found),
     })
     return {
       ...row,
       nodes: row.brokerIds.map(summarizeNode),
-      meters: (await context.isTrimaran()) ? buildMeterRows(view.statsOf(found).traffic) : [],
+      meters: (await context.isTrimaran()) ? buildMeterRows(traffic, isTrafficKnown) : [],
       ...buildTrafficCharts(view, view.topicRateSeries(found, chartSpanMs, chartPointCount)),
       silent: view.unresponsiveNodes,
       busy: view.busyNodes,

@@ -61,6 +61,9 @@ export interface TopicRow {
   readonly balance: Balance
 }
 
+/** A row without its expensive fields, which is enough to rank the topics by health. */
+export type TopicSummary = Omit<TopicRow, 'curve' | 'brokerIds' | 'balance'>
+
 /** The time range and resolution of the sparklines in the topic and node lists. */
 export const sparklineSpanMs = 15 * 60_000
 export const sparklinePointCount = 30
@@ -69,24 +72,26 @@ export const byName = (a: { readonly name: string }, b: { readonly name: string 
   a.name < b.name ? -1 : Number(a.name > b.name)
 
 /** An interrupted cutover rejects writes, like a partition that is under its min ISR. */
-function rankOf({ state, mirror }: TopicRow): number {
+function rankOf({ state, mirror }: TopicSummary): number {
   const rank = healths.indexOf(state.health)
   return mirror?.cutover?.isRunning === false ? Math.min(rank, healths.indexOf('refusing')) : rank
 }
 
-export const byHealth = (a: TopicRow, b: TopicRow): number => rankOf(a) - rankOf(b)
+export const byHealth = (a: TopicSummary, b: TopicSummary): number => rankOf(a) - rankOf(b)
 
-export const worstFirst = (a: TopicRow, b: TopicRow): number =>
+export const worstFirst = (a: TopicSummary, b: TopicSummary): number =>
   byHealth(a, b) || Number(a.isInternal) - Number(b.isInternal) || byName(a, b)
 
 /**
- * True if a lowercase filter is a topic's state, or whole words of an unhealthy one. Looser
- * matching would list every healthy topic for a name such as `sync`.
+ * Returns the words of a topic's State column that a filter may match. The healthy state counts
+ * only if the filter has all of it, or a name such as `sync` would list every healthy topic.
  */
-export function namesState(searchText: string, { state }: TopicRow): boolean {
-  const text = state.text.toLowerCase()
-  return state.tone === 'good' ? text === searchText : ` ${text} `.includes(` ${searchText} `)
-}
+export const stateLabelsOf = ({ state, mirror }: TopicRow, filter: string): (string | null)[] => [
+  state.tone !== 'good' || filter.toLowerCase().includes(state.text.toLowerCase())
+    ? state.text
+    : null,
+  mirror?.isReadOnly ? (mirror.cutover?.text ?? 'read-only mirror') : null,
+]
 
 /** Returns the topics that the user is authorized to describe, least healthy first. */
 export async function topicRows(context: RequestContext): Promise<TopicRow[]> {
@@ -95,6 +100,16 @@ export async function topicRows(context: RequestContext): Promise<TopicRow[]> {
 }
 
 export function buildTopicRow(view: AuthorizedView, topic: TopicMetadata): TopicRow {
+  const { partitions } = topic
+  return {
+    ...summarizeTopic(view, topic),
+    curve: view.topicRateSeries(topic, sparklineSpanMs, sparklinePointCount).records,
+    brokerIds: [...new Set(partitions.flatMap(each => each.replicaNodes))].sort((a, b) => a - b),
+    balance: computeBalance(partitions, view.brokers.length),
+  }
+}
+
+export function summarizeTopic(view: AuthorizedView, topic: TopicMetadata): TopicSummary {
   const stats = view.statsOf(topic)
   const { partitions } = topic
   const { downNodes } = view
@@ -120,9 +135,6 @@ export function buildTopicRow(view: AuthorizedView, topic: TopicMetadata): Topic
     },
     records: stats.records,
     rates: stats.rates,
-    curve: view.topicRateSeries(topic, sparklineSpanMs, sparklinePointCount).records,
-    brokerIds: [...new Set(partitions.flatMap(each => each.replicaNodes))].sort((a, b) => a - b),
-    balance: computeBalance(partitions, view.brokers.length),
   }
 }
 

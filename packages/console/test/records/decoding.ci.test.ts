@@ -104,7 +104,8 @@ async function registryOf(responses: Record<string, object | ((response) => void
     requests.push([url, headers.authorization])
     const reply = responses[url]
     if (typeof reply === 'function') reply(response)
-    else response.writeHead(reply === undefined ? 404 : 200).end(JSON.stringify(reply))
+    else if (reply === undefined) response.writeHead(404).end('{"error_code":40403}')
+    else response.end(JSON.stringify(reply))
   }).listen(0, '127.0.0.1')
   await once(server, 'listening')
   onTestFinished(() => void server.close().closeAllConnections())
@@ -185,7 +186,7 @@ test('registry errors never reveal the password, and redirects are not followed'
   expect(problems).toEqual([
     'The schema 1 cannot be used: the registry responded with status 302, and redirects are not followed.',
     'The schema 2 cannot be used: record A needs "fields", an array of objects.',
-    "The schema 3 cannot be used: the registry's response is not JSON.",
+    "The schema 3 cannot be used: the registry's response is not JSON. Check that console.schema.registry.url is the address of a schema registry.",
     "The schema 4 cannot be used: the registry's response is larger than 1 MB.",
     'The data does not match schema 5: it ends in the middle of a field.',
     expect.stringMatching(/^The schema 6 cannot be used: .*line 1/),
@@ -194,7 +195,16 @@ test('registry errors never reveal the password, and redirects are not followed'
   expect(registry.requests.map(([url]) => url)).not.toContain('/elsewhere')
   registry.server.close().closeAllConnections()
   expect((await decoded(registry, framed(1))).problem).toMatch(
-    /^The schema 1 cannot be used: the schema registry at console.schema.registry.url is unreachable \(\w+\)\.$/,
+    /^The schema 1 cannot be used: the schema registry at console.schema.registry.url is unreachable \(\w+\)\. Check that the registry is running and healthy\.$/,
+  )
+})
+
+test('a server that is no registry is not taken for one that lacks the schema', async () => {
+  const registry = await registryOf({
+    '/r/schemas/ids/1': response => response.writeHead(404).end('<html>'),
+  })
+  expect((await decoded(registry, framed(1))).problem).toMatch(
+    /status 404.* Check that console.schema.registry.url is the address of a schema registry/,
   )
 })
 

@@ -1,9 +1,11 @@
-import { ConnectionError } from '@trimaran/client'
+import { setImmediate as nextTurn } from 'node:timers/promises'
+import { ConnectionError, earliest } from '@trimaran/client'
 import { encodeBatch, encodeMarkerBatch, assignOffsetAndEpoch } from '@trimaran/protocol'
 import * as fc from 'fast-check'
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
+import { collector } from '../../../runtime/src/heap-memory.ts'
 import { splitIntoBatches, DecompressedBatch } from '../../src/records/batches.ts'
-import { encodeCursor, parseCursor } from '../../src/records/range.ts'
+import { encodeCursor, parseCursor, resolveRange } from '../../src/records/range.ts'
 import { Scan } from '../../src/records/scan.ts'
 import { searchBudget } from '../../src/records/search.ts'
 import { TopicReader } from '../../src/records/topic-log.ts'
@@ -203,6 +205,136 @@ test('a search reads at most 32 MB/s, pauses at its time limit, and stops when t
   await expect(rowsOf(closed)).rejects.toThrow(/abort/)
 })
 
+test.each([
+  ['every record', true],
+  ['no record', false],
+])('a search of 600 partitions that matches %s holds the data of few', async (_, isMatch) => {
+  // A frozen clock throttles the scan, however fast the machine is.
+  const clock = vi.spyOn(performance, 'now').mockReturnValue(0)
+  onTestFinished(() => clock.mockRestore())
+  const plan = { holes: [0, 0], valueBytes: 2000, compression: 'none' }
+  const partitions = Array.from({ length: 600 }, (_, at) => partitionOf([plan, plan, plan], at))
+  const spans = partitions.map(({ end: to }, partition) => ({
+    partition,
+    from: 0,
+    position: 0,
+    to,
+  }))
+  const [fetched, created] = [[], []]
+  const countLive = references => references.filter(each => each.deref() !== undefined).length
+  let live
+  const log = {
+    leaderOf: () => 1,
+    async fetch(partition: number, offset: number) {
+      if (partition === partitions.length - 1) {
+        // A weak reference keeps its target until the end of the turn.
+        await nextTurn()
+        collector()()
+        live = { fetches: countLive(fetched), rows: countLive(created) }
+      }
+      const chunk = await logOf(partitions, Infinity).fetch(partition, offset)
+      fetched.push(new WeakRef(chunk.batches.at(-1)))
+      return chunk
+    },
+  }
+  const toRow = ({ partition, record: { offset, timestampMs: timeMs } }) => {
+    const row = { partition, offset, timeMs }
+    created.push(new WeakRef(row))
+    return isMatch ? row : null
+  }
+  const budget = { rows: 100, bytesPerSecond: 1e12 }
+  const rows = await rowsOf(scanOf(log, spans, { isBackward: false, toRow, budget }))
+  const oldestFirst = partitions.flatMap(each => each.records).sort((a, b) => a.timeMs - b.timeMs)
+  expect(rows).toEqual(isMatch ? oldestFirst.slice(0, 100) : [])
+  expect(live.fetches).toBeLessThan(110)
+  expect(live.rows).toBeLessThan(440)
+  // The limit must not cost a second fetch.
+  expect(fetched).toHaveLength(partitions.length)
+})
+
+test('the newest records of 500 partitions take few requests, and some may be large', async () => {
+  const batchesOf = (count: number, valueBytes: number) =>
+    Array(count).fill({ holes: [0], valueBytes, compression: 'none' })
+  // A window of 64 records exceeds a partition's share of a fetch, as does one large batch.
+  const partitions = Array.from({ length: 500 }, (_, at) =>
+    partitionOf([...batchesOf(19, 1000), ...batchesOf(1, at === 490 ? 300_000 : 1000)], at),
+  )
+  const responseBytes = []
+  async function request(_api, { maxBytes, topics }) {
+    let total = 0
+    const results = topics[0].partitions.map(({ partition, fetchOffset, partitionMaxBytes }) => {
+      const rest = partitions[partition].batches.slice(fetchOffset).map(({ bytes }) => bytes)
+      // As in Kafka, only the first batch of a response can exceed the limits.
+      const limit = Math.min(partitionMaxBytes, maxBytes - total)
+      const size = Math.max(0, limit, total === 0 ? rest[0].length : 0)
+      const records = Buffer.concat(rest).subarray(0, size)
+      total += records.length
+      return { partitionIndex: partition, errorCode: 0, records }
+    })
+    responseBytes.push(total)
+    return { errorCode: 0, responses: [{ partitions: results }] }
+  }
+  const leaders = partitions.map((_, at) => ({ partitionIndex: at, leaderId: at % 3 }))
+  const topic = async () => ({ topicId: 'id', partitions: leaders })
+  const log = await TopicReader.open({ topic, broker: async () => ({ request }) }, 'orders')
+  const spans = partitions.map(({ end: to }, partition) => ({
+    partition,
+    from: 0,
+    position: to,
+    to,
+  }))
+  const rows = await rowsOf(scanOf(log, spans, { budget: { rows: 100, timeMs: Infinity } }))
+  const newestFirst = partitions
+    .flatMap(each => each.records)
+    .sort((a, b) => b.timeMs - a.timeMs)
+    .slice(0, 100)
+  expect(rows).toMatchObject(newestFirst)
+  expect(responseBytes.length).toBeLessThan(75)
+  expect(responseBytes.filter(bytes => bytes > 256 * 1024)).toHaveLength(1)
+})
+
+/** Opens a topic whose partitions all have one leader, which responds with `request`. */
+function openTopic(partitionCount: number, request) {
+  const partitions = Array.from({ length: partitionCount }, (_, at) => ({
+    partitionIndex: at,
+    leaderId: 2,
+  }))
+  const topic = async () => ({ topicId: 'id', partitions })
+  return TopicReader.open({ topic, broker: async () => ({ request }) }, 'orders')
+}
+
+test.each([
+  ['responds without it', false],
+  ['cannot relay the batch of another partition', true],
+])('a tiered partition is fetched alone if its leader %s', async (_, isTooLarge) => {
+  const [{ bytes }] = partitionOf([{ holes: [0], valueBytes: 1, compression: 'none' }], 0).batches
+  // A leader waits for a download from tiered storage only if no other partition has records.
+  async function request(_api, { topics: [{ partitions }] }) {
+    const last = partitions.at(-1).partition
+    if (last !== 0 && isTooLarge) throw new ConnectionError('a:1: the answer has 70000000 bytes')
+    const result = { partitionIndex: last, errorCode: 0, records: bytes }
+    return { errorCode: 0, responses: [{ partitions: [result] }] }
+  }
+  const log = await openTopic(2, request)
+  const readAhead = [{ partition: 1, offset: 0, isStable: true, onData() {} }]
+  const fetched = await log.fetch(0, 0, { maxBytes: 1000, isStable: true, readAhead })
+  expect(fetched).toMatchObject({ bytes: bytes.length })
+})
+
+test('records that arrive between two offset requests are not taken for an open transaction', async () => {
+  let endOffset = 0
+  async function request(_api, { topics: [{ partitions }] }) {
+    endOffset += 10
+    const offset = partitions[0].timestamp === earliest ? 0 : endOffset
+    return {
+      topics: [{ name: 'orders', partitions: [{ partitionIndex: 0, errorCode: 0, offset }] }],
+    }
+  }
+  const range = await resolveRange(await openTopic(1, request), { committed: true }, true)
+  const [[, { stable, end }]] = range.spans
+  expect({ blocked: range.blocked, stable }).toEqual({ blocked: [], stable: end })
+})
+
 test('a corrupt batch is reported and skipped, and a search continues after retention removes records', async () => {
   const plan = { holes: [0, 0], valueBytes: 5, compression: 'none' }
   const partition = partitionOf([plan, plan, plan, plan], 0)
@@ -250,8 +382,7 @@ test('a batch that is too large to relay is requested only once', async () => {
     fetches++
     throw new ConnectionError('a:1: the answer has 70000000 bytes, and a console gets 67108864')
   }
-  const topic = async () => ({ topicId: 'id', partitions: [{ partitionIndex: 0, leaderId: 2 }] })
-  const log = await TopicReader.open({ topic, broker: async () => ({ request }) }, 'orders')
+  const log = await openTopic(1, request)
   const { why } = await log.fetch(0, 7, { maxBytes: 1, isStable: true })
   expect([why, fetches]).toEqual([
     'the batch at offset 7 is 70 MB, too large to relay, so only the console of node 2 can read it',

@@ -18,6 +18,7 @@ import type { ConsoleNode } from '../lazy-console.ts'
 import { anyBroker, formatAddress, serveConnection } from '../../in-process/connections.ts'
 import type { RegistryMessage } from '../../in-process/registry-transport.ts'
 import { workerResourceLimits } from '../../in-process/worker-memory.ts'
+import { startWithFullYoungGeneration } from './initial-heap.ts'
 import type { BodyChunk, Notification, ResponseHead, ToWorker, WorkerData } from './messages.ts'
 
 const defaultIdleMs = 15 * 60_000
@@ -156,12 +157,14 @@ export class ConsoleThread {
     const { sessions } = this.#sessions
     for (const [id, login] of sessions)
       if (host.listener.sasl?.credentials.isCurrent(login) === false) sessions.delete(id)
-    const worker = new Worker(new URL(siblingModuleUrl(import.meta, 'console-worker')), {
+    const url = new URL(siblingModuleUrl(import.meta, 'console-worker'))
+    const options = {
       name: 'console',
       execArgv: [],
       workerData: createWorkerData(this.#node, this.#sessions),
       resourceLimits: workerResourceLimits(budgetOf(this.#node.config), heapMbMax),
-    })
+    }
+    const worker = startWithFullYoungGeneration(() => new Worker(url, options))
     if (!consoleConfig.isAlwaysOn) {
       const intervalMs = Math.min(idleCheckIntervalMs, idleMs)
       const idleCheck = setInterval(() => this.#stopIfIdle(idleMs), intervalMs).unref()

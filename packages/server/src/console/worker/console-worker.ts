@@ -32,6 +32,7 @@ const pollerIdentity: Identity = {
 
 const router = new Router({
   settings,
+  memoryBytes: budgetBytes,
   policy,
   sessionStore: sessions,
   onSessionsChanged: () => send({ kind: 'sessions', sessions }),
