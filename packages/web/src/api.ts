@@ -11,6 +11,7 @@ import type {
 } from '@trimaran/console/routes'
 import { useEffect, useRef, useState } from 'preact/hooks'
 import { ApiError, asApiError, isFailure, readJsonLines, sendQuery, sendRequest } from './http.ts'
+import { withPollSlot } from './poll-slots.ts'
 
 export { ApiError, asApiError }
 export type { ActionPath, ResponseOf, InputOf, PreviewOf }
@@ -111,7 +112,12 @@ export interface QueryState<T> {
   readonly data: T | undefined
   /** Set if the last request failed. */
   readonly error: ApiError | undefined
+  /** When `data` arrived. It is set only while the next response is overdue. */
+  readonly outdatedSinceMs?: number | undefined
 }
+
+/** An overloaded cluster can take 30 s to respond, and the last data must not pass for current. */
+const overdueMs = 5000
 
 const emptyState: QueryState<never> = { data: undefined, error: undefined }
 
@@ -141,27 +147,40 @@ export function useApi<P extends GetPath>(
   { pollIntervalMs = 2000, keepsPreviousData = false }: ApiOptions = {},
 ): QueryState<ResponseOf<P>> {
   const key = JSON.stringify([path, input])
-  const [state, setState] = useState<QueryState<ResponseOf<P>> & { readonly key?: string }>(
-    emptyState,
-  )
+  type State = QueryState<ResponseOf<P>> & { readonly key?: string }
+  const [state, setState] = useState<State>(emptyState)
+  const receivedMs = useRef<number>(undefined)
   const isActive = pollIntervalMs === null || isVisible.value
   useEffect(() => {
+    // Otherwise the old response would pass for a new one when the request is enabled again.
+    if (input === null) setState(emptyState)
     if (input === null || !isActive) return undefined
     return repeat(async abort => {
+      const markOutdated = (last: State): State => ({
+        ...last,
+        outdatedSinceMs: receivedMs.current,
+      })
+      const timer = setTimeout(() => setState(markOutdated), overdueMs)
       try {
-        const data = await request(path, input, abort)
-        if (!abort.aborted) setState({ key, data, error: undefined })
+        const send = () => request(path, input, abort)
+        // The lab's state does not come from the cluster, and must not wait for polls that do.
+        const data = await (pollIntervalMs === null || path === 'lab' ? send() : withPollSlot(send))
+        if (abort.aborted) return
+        receivedMs.current = Date.now()
+        setState({ key, data, error: undefined })
       } catch (error) {
         if (abort.aborted) return
         setState(last => ({
           key,
           ...afterFailure(last.key === key ? last.data : undefined, asApiError(error)),
         }))
+      } finally {
+        clearTimeout(timer)
       }
     }, pollIntervalMs)
   }, [key, pollIntervalMs, isActive, actionCount.value])
   if (state.key === key) return state
-  return keepsPreviousData && input !== null ? { data: state.data, error: undefined } : emptyState
+  return keepsPreviousData && input !== null ? { ...state, error: undefined } : emptyState
 }
 
 export interface Streamed<Line> extends QueryState<Line> {

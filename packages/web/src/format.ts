@@ -79,3 +79,7 @@ export function formatTime(timeMs: Maybe<number>, precision: Precision = 's'): s
  * for times on the other side of a daylight saving change.
  */
 export const formatTimeZone = (): string => new Intl.DateTimeFormat().resolvedOptions().timeZone
+
+/** Prepares a message to be followed by another sentence. Those of Kafka clients have no period. */
+export const withPeriod = (message: string): string =>
+  /[.?!]$/.test(message) ? message : `${message}.`

@@ -24,7 +24,8 @@ export const asApiError = (error: unknown): ApiError =>
     ? error
     : new ApiError({ error: 'The console server is not responding.', status: 0 })
 
-const tokenKey = 'trimaran.token'
+/** Consoles behind one proxy share an origin, and so its storage. They must not share a token. */
+const tokenKey = (): string => `trimaran.token:${new URL('.', location.href).pathname}`
 
 /**
  * `localStorage` throws if the browser blocks site data. The token is then kept in memory until the
@@ -42,13 +43,13 @@ let inMemoryToken: string | null = null
 
 /** Reads the storage on every call, since another tab may have logged in or out. */
 const storedToken = (): string | null =>
-  withStorage(storage => storage.getItem(tokenKey)) ?? inMemoryToken
+  withStorage(storage => storage.getItem(tokenKey())) ?? inMemoryToken
 
 export function setToken(given: string | null): void {
   withStorage(storage =>
-    given === null ? storage.removeItem(tokenKey) : storage.setItem(tokenKey, given),
+    given === null ? storage.removeItem(tokenKey()) : storage.setItem(tokenKey(), given),
   )
-  inMemoryToken = withStorage(storage => storage.getItem(tokenKey)) === given ? null : given
+  inMemoryToken = withStorage(storage => storage.getItem(tokenKey())) === given ? null : given
 }
 
 export const hasToken = (): boolean => storedToken() !== null

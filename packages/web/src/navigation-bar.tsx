@@ -1,7 +1,7 @@
 /** The navigation bar at the top of every screen. */
 import type { Session } from '@trimaran/console/sessions'
 import type { VNode } from 'preact'
-import { useEffect, useRef, useState } from 'preact/hooks'
+import { useEffect, useState } from 'preact/hooks'
 import { useApi } from './api.ts'
 import { FindButton } from './quick-search.tsx'
 import { formatTimeZone } from './format.ts'
@@ -38,14 +38,8 @@ export const Brand = ({ isLab = false }): VNode => (
 
 function Sections(): VNode {
   const [section = ''] = currentLocation.value.path
-  const nav = useRef<HTMLElement>(null)
-  // On a phone the later entries are off screen, so scroll the current one into view.
-  useEffect(() => {
-    const current = nav.current?.querySelector<HTMLElement>('[aria-current]')
-    nav.current?.scrollTo({ left: (current?.offsetLeft ?? 0) - 140 })
-  }, [section])
   return (
-    <nav ref={nav} aria-label="Main">
+    <nav aria-label="Main">
       {sections.map(([path, label]) => (
         <a href={href([path])} aria-current={path === section ? 'page' : undefined}>
           {label}
@@ -58,12 +52,17 @@ function Sections(): VNode {
 const verdictEveryMs = 5000
 
 function ClusterState(): VNode {
-  const { data, error } = useApi('verdict', currentLocation.value.path.length === 0 ? null : {}, {
-    pollIntervalMs: verdictEveryMs,
-  })
+  const { data, error, outdatedSinceMs } = useApi(
+    'verdict',
+    currentLocation.value.path.length === 0 ? null : {},
+    {
+      pollIntervalMs: verdictEveryMs,
+    },
+  )
   useEffect(() => {
-    if (data !== undefined) currentHealthVerdict.value = data
-  }, [data])
+    if (outdatedSinceMs !== undefined) currentHealthVerdict.value = undefined
+    else if (data !== undefined) currentHealthVerdict.value = data
+  }, [data, outdatedSinceMs])
   const verdict = currentHealthVerdict.value
   // Do not keep showing a stale healthy status once the server stops responding.
   const isUnknown = connectionLoss.value !== null || error !== undefined || verdict === undefined

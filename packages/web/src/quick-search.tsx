@@ -10,6 +10,16 @@ import { sections } from './screens.ts'
 const sectionByKind = { topic: 'topics', group: 'groups', node: 'nodes' }
 const subjectsMax = 10
 
+/** Tabs that users look for by name, but that the navigation bar does not show. */
+const tabs = [
+  ['ACLs', href(['access'])],
+  ['Users', href(['access', 'users'])],
+  ['Quotas', href(['access', 'quotas'])],
+  ['Client rates', href(['clients', 'rates'])],
+  ['Transactions', href(['clients', 'transactions'])],
+  ['Cluster-wide settings', href(['nodes'], { tab: 'settings' })],
+] as const
+
 function useSearchResults(searchText: string) {
   const search = useDebounced(searchText, 120)
   const { data, error } = useApi(
@@ -29,6 +39,7 @@ function useSearchResults(searchText: string) {
       kind,
       to: href([sectionByKind[kind], name]),
     })),
+    ...(searchText === '' ? [] : tabs).map(([label, to]) => ({ label, kind: 'screen', to })),
     ...subjects.map(({ subject }) => ({
       label: subject,
       kind: 'schema',

@@ -16,11 +16,15 @@ export const sections = [
   ['access', 'Access'],
 ] as const
 
+interface Preloadable {
+  readonly preload?: () => void
+}
+
 /**
  * Maps path patterns to screens. Path parameters become the screen's props, and the first matching
  * pattern wins.
  */
-const screens: Readonly<Record<string, ComponentType<never>>> = {
+const screens: Readonly<Record<string, ComponentType<never> & Preloadable>> = {
   // Overview and Why
   '': Overview,
   why: lazy(async () => (await import('./why/why.tsx')).Why),
@@ -46,7 +50,7 @@ export const Dock = lazy(async () => (await import('./lab/dock.tsx')).Dock)
 export function screenAt(path: readonly string[]) {
   for (const [pattern, screen] of Object.entries(screens)) {
     const params = matchRoute(pattern, path)
-    if (params !== null) return { Screen: screen as ComponentType<object>, params }
+    if (params !== null) return { Screen: screen as ComponentType<object> & Preloadable, params }
   }
   return null
 }

@@ -31,10 +31,12 @@ let isHeartbeatPending = false
 function applySession(received: Session): void {
   lastResponseMs = Date.now()
   connectionLoss.value = null
+  // A link can fail while the user is logged in, and its error must not explain a later logout.
+  if (received.isLoggedIn) loginNotice.value = null
   if (hasToken() && !received.isLoggedIn) {
     setToken(null)
     logoutFailure.value = null
-    loginNotice.value = 'Your session has ended.'
+    loginNotice.value ??= 'Your session has ended.'
   }
   if (JSON.stringify(received) !== JSON.stringify(session.peek())) session.value = received
 }
@@ -65,7 +67,6 @@ export async function logIn(
   }
   generation++
   setToken(token)
-  loginNotice.value = null
   applySession(newSession)
 }
 

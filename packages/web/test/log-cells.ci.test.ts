@@ -2,7 +2,7 @@ import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { findDivergence } from '../../console/src/topics/divergence.ts'
 import { buildCells, buildSpans } from '../src/topics/log-cells.ts'
-import { partitionSummaryText } from '../src/topics/log-labels.ts'
+import { formatReplicaRole, partitionSummaryText } from '../src/topics/log-labels.ts'
 
 /** A log is given as the start of each epoch, and its end. */
 const log = (starts: Record<number, number>, logEndOffset: number, more = {}) => ({
@@ -57,6 +57,24 @@ test('an isolated previous leader has records that will be truncated', () => {
   )
   deaf.highWatermark = 4110
   expect(partitionSummaryText(picture)[1]).toContain('3 of them were committed, and are lost.')
+})
+
+test.for([
+  [[1, 2], 'an in-sync replica takes over'],
+  [[1], 'No other replica is in sync'],
+])('an unresponsive leader with the ISR %j', ([isr, consequence]) => {
+  const picture = { ...pictureOf(10, log({ 1: 0 }, 10)), isr, state: { health: 'leaderSilent' } }
+  expect(partitionSummaryText(picture)[1]).toContain(consequence)
+})
+
+test('a leader that is newer than the metadata is not labeled as stale', () => {
+  const leaderIn = (epoch: number) => log({ [epoch]: 0 }, 10, { role: 'leader' })
+  const picture = { ...pictureOf(10, leaderIn(5), leaderIn(6), leaderIn(4)), isr: [1, 2] }
+  expect(picture.copies.map(copy => formatReplicaRole(picture, copy))).toEqual([
+    'leader, epoch 5',
+    'leader, epoch 6',
+    'stale leader',
+  ])
 })
 
 test('however far apart the replicas are, the cells are few, contiguous, and aligned with each log end', async () => {

@@ -1,3 +1,4 @@
+import { mistakeLabel } from '@trimaran/common/table-filter'
 import type { VNode } from 'preact'
 import { StatusLabel } from '../kit/index.ts'
 
@@ -5,6 +6,6 @@ import { StatusLabel } from '../kit/index.ts'
 export const Mistake = ({ reason }: { readonly reason: string | null | undefined }): VNode | null =>
   reason ? (
     <div style={{ whiteSpace: 'normal' }}>
-      <StatusLabel tone="warn">{`Unlikely to match: ${reason}.`}</StatusLabel>
+      <StatusLabel tone="warn">{mistakeLabel(reason)}</StatusLabel>
     </div>
   ) : null

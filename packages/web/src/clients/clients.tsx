@@ -4,7 +4,7 @@
  */
 import type { ClientRow } from '@trimaran/console/clients/routes'
 import type { VNode } from 'preact'
-import { useApi } from '../api.ts'
+import { type ResponseOf, useApi } from '../api.ts'
 import {
   formatSize,
   formatNumber,
@@ -55,6 +55,13 @@ const orders = [
   ['name', 'By name'],
 ] as const
 
+function countText(page: ResponseOf<'clients'> | undefined): string {
+  if (page === undefined) return 'Clients'
+  const count = pluralize(page.total, 'client')
+  if (page.silent.length + page.unable.length + page.omitted === 0) return count
+  return page.total === 0 ? 'Clients' : `At least ${count}`
+}
+
 function Connections(): VNode {
   const { search, page, filter, pager } = usePaged()
   const [chosen] = useQuery('order', 'bytes')
@@ -72,7 +79,7 @@ function Connections(): VNode {
     </>
   )
   return (
-    <Card title={query.data ? pluralize(query.data.total, 'client') : 'Clients'} end={controls}>
+    <Card title={countText(query.data)} end={controls}>
       <Loaded query={query}>
         {({ rows, total, silent, unable, omitted }) => (
           <>
@@ -97,7 +104,15 @@ function Connections(): VNode {
               }
               columns={columns}
               empty={
-                <Empty title={search === '' ? 'No clients' : `No client matches "${search}"`} />
+                <Empty
+                  title={
+                    search !== ''
+                      ? `No client matches "${search}"`
+                      : silent.length + unable.length > 0
+                        ? 'No clients were reported'
+                        : 'No clients'
+                  }
+                />
               }
             />
             {pager(total)}

@@ -3,6 +3,7 @@
  * responses, `holds` are the open transactions that block a partition's last stable offset, and
  * `silent` lists the unresponsive nodes.
  */
+import { transactionStateLabel } from '@trimaran/common/table-filter'
 import type { VNode } from 'preact'
 import { useApi, type ResponseOf } from '../api.ts'
 import {
@@ -88,9 +89,20 @@ const abortColumn: Column<OpenTransaction> = {
 }
 const hanging = <StatusLabel tone="bad">Hanging: no coordinator will complete it</StatusLabel>
 
-function openText({ producerId, transactionalId }: TransactionsResponse['holds'][number]): string {
+const OfflineNotice = ({ partitions }: { readonly partitions: string }): VNode | null =>
+  partitions === '' ? null : (
+    <Notice tone="warn">{`There is no leader for ${partitions}, so the producers and transactions there are unknown.`}</Notice>
+  )
+
+function openText(
+  { producerId, transactionalId }: TransactionsResponse['holds'][number],
+  isComplete: boolean,
+): string {
   if (producerId === null) return 'Open; producer details require READ'
-  return transactionalId === null ? 'Open; no matching transactional ID is visible to you' : 'Open'
+  if (transactionalId !== null) return 'Open'
+  return isComplete
+    ? 'Open; no matching transactional ID is visible to you'
+    : 'Open; its transactional ID is unknown'
 }
 
 function blockingText({ blockingCount, blockedPartitionCount }: TransactionsResponse): string {
@@ -117,7 +129,11 @@ const BlockingTransactions = (response: TransactionsResponse): VNode => (
           {
             title: 'State',
             cell: row =>
-              row.hangs ? hanging : <StatusLabel tone="plain">{openText(row)}</StatusLabel>,
+              row.hangs ? (
+                hanging
+              ) : (
+                <StatusLabel tone="plain">{openText(row, response.isComplete)}</StatusLabel>
+              ),
           },
           { title: 'Transactional ID', cell: row => row.transactionalId ?? unknownText },
           {
@@ -143,15 +159,6 @@ const BlockingTransactions = (response: TransactionsResponse): VNode => (
   </Card>
 )
 
-const stateLabels: Readonly<Record<string, string>> = {
-  Empty: 'Not started',
-  CompleteCommit: 'Committed',
-  CompleteAbort: 'Aborted',
-  PrepareCommit: 'Committing',
-  PrepareAbort: 'Aborting',
-  PrepareEpochFence: 'Fencing',
-}
-
 function idColumns(atMs: number): Column<TransactionsResponse['rows'][number]>[] {
   return [
     { title: 'Transactional ID', cell: row => row.transactionalId },
@@ -159,12 +166,12 @@ function idColumns(atMs: number): Column<TransactionsResponse['rows'][number]>[]
       title: 'State',
       cell({ state, startedMs, timeoutMs }) {
         if (state !== 'Ongoing')
-          return <StatusLabel tone="plain">{stateLabels[state] ?? state}</StatusLabel>
+          return <StatusLabel tone="plain">{transactionStateLabel(state)}</StatusLabel>
         const openMs = atMs - (startedMs ?? atMs)
         return (
           <StatusLabel
             tone={openMs > (timeoutMs ?? 0) / 2 ? 'warn' : 'good'}
-          >{`Open for ${formatCoarseDuration(openMs)}`}</StatusLabel>
+          >{`${transactionStateLabel(state)} for ${formatCoarseDuration(openMs)}`}</StatusLabel>
         )
       },
     },
@@ -198,6 +205,7 @@ export function Transactions(): VNode {
       {data => (
         <>
           <UnresponsiveNotice nodes={data.silent} />
+          <OfflineNotice partitions={data.offline} />
           {!data.isComplete && (
             <Notice tone="warn">
               A transaction coordinator is not responding. Its transactional IDs are missing, and
@@ -206,7 +214,7 @@ export function Transactions(): VNode {
           )}
           {data.holdCount > 0 && <BlockingTransactions {...data} />}
           <Card
-            title={pluralize(data.total, 'transactional ID')}
+            title={`${data.isComplete ? '' : 'At least '}${pluralize(data.total, 'transactional ID')}`}
             note="oldest open transaction first"
             end={filter('Filter IDs')}
           >
@@ -216,7 +224,9 @@ export function Transactions(): VNode {
               rowKey={row => row.transactionalId}
               columns={idColumns(data.atMs)}
               empty={
-                search === '' ? (
+                !data.isComplete ? (
+                  <Empty title="None found on the nodes that respond" />
+                ) : search === '' ? (
                   <Empty title="No transactional IDs">
                     A producer appears here once it initializes a transactional.id that you are
                     authorized to describe.
@@ -268,19 +278,24 @@ export function TopicProducers({ topic }: { readonly topic: string }): VNode {
   return (
     <Card title="Producers" note="tracked by the partition leaders, most recent write first">
       <Loaded query={query}>
-        {({ rows, total, silent }) => (
+        {({ rows, total, silent, offline }) => (
           <>
             <UnresponsiveNotice nodes={silent} />
+            <OfflineNotice partitions={offline} />
             <Table
               label="Producers"
               rows={rows}
               rowKey={row => `${row.partition} ${row.producerId}`}
               columns={producerColumns}
               empty={
-                <Empty title="No active producers">
-                  Leaders track only idempotent and transactional producers, by default for one day
-                  after their last write.
-                </Empty>
+                silent.length > 0 || offline !== '' ? (
+                  <Empty title="None found on the nodes that respond" />
+                ) : (
+                  <Empty title="No active producers">
+                    Leaders track only idempotent and transactional producers, by default for one
+                    day after their last write.
+                  </Empty>
+                )
               }
             />
             {pager(total)}

@@ -105,6 +105,12 @@ const partitionColumns = (isShare: boolean): (Column<GroupPartition> | false)[] 
   !isShare && { title: 'Host', cell: row => row.member?.host ?? unknownText },
 ]
 
+/** Kafka's lag covers only the partitions with an offset or a member, so it can be too low. */
+const OmittedNotice = ({ count }: { readonly count: number }): VNode | null =>
+  count <= 0 ? null : (
+    <Notice>{`The lag omits ${pluralize(count, 'partition')} of the group’s topics, where it has neither a committed offset nor a member. More records may be unread there.`}</Notice>
+  )
+
 const Lag = ({ group, curve }: Detail): VNode => (
   <Card
     title="Consumer lag"
@@ -211,8 +217,8 @@ const Members = ({ group, members }: Detail): VNode => (
           {
             title: 'Lag',
             isNumber: true,
-            cell: row => formatNumber(row.lag),
-            sortBy: row => row.lag,
+            cell: lagText,
+            sortBy: row => row.lagMax,
           },
           ...(group.type === 'streams'
             ? taskColumns(members)
@@ -298,6 +304,7 @@ export function Group({ id }: { readonly id: string }): VNode {
           <>
             <UnresponsiveNotice nodes={detail.silent} />
             {advice && <Notice tone="bad">{advice}</Notice>}
+            <OmittedNotice count={detail.group.partitions - detail.partitions.total} />
             <div class={detail.group.type === 'streams' ? 'stack' : 'halves'}>
               <Lag {...detail} />
               <Members {...detail} />

@@ -1,6 +1,7 @@
 /** Labels for a consumer group's lag and lag status. The API calls the status `outlook`. */
 import type { LagStatus } from '@trimaran/console/groups/lag-status'
 import type { GroupRow } from '@trimaran/console/groups/rows'
+import { lagStatusLabels } from '@trimaran/common/table-filter'
 import type { VNode } from 'preact'
 import {
   formatNumber,
@@ -11,32 +12,35 @@ import {
 } from '../format.ts'
 import { StatusLabel, type Tone } from '../kit/index.ts'
 
-const statusLabels = {
-  fallsBehind: ['warn', 'Lag increasing'],
-  staysBehind: ['warn', 'Lag steady'],
-  keepsUp: ['good', 'Keeping up'],
-  rebalancing: ['warn', 'Rebalancing'],
-  notReady: ['bad', 'Topics not ready'],
-  behind: ['plain', 'Lagging; no trend yet'],
-  noCommits: ['plain', 'Not committing'],
-  idle: ['plain', 'No active consumers'],
-  noOffsets: ['plain', 'No offsets'],
-  denied: ['plain', 'Requires DESCRIBE on the group'],
-  unknown: ['warn', 'Node not responding'],
-} as const
+const tones: Readonly<Record<LagStatus['kind'], Tone>> = {
+  overtaken: 'bad',
+  stuck: 'bad',
+  held: 'bad',
+  catchesUp: 'good',
+  fallsBehind: 'warn',
+  staysBehind: 'warn',
+  keepsUp: 'good',
+  rebalancing: 'warn',
+  notReady: 'bad',
+  behind: 'plain',
+  noCommits: 'plain',
+  idle: 'plain',
+  noOffsets: 'plain',
+  denied: 'plain',
+  unknown: 'warn',
+}
 
 export function statusLabelOf(lagStatus: LagStatus): readonly [Tone, string] {
+  const [tone, label] = [tones[lagStatus.kind], lagStatusLabels[lagStatus.kind]]
   switch (lagStatus.kind) {
     case 'overtaken':
-      return ['bad', `${pluralize(lagStatus.records, 'record')} deleted before consumption`]
+      return [tone, `${pluralize(lagStatus.records, 'record')} ${label}`]
     case 'stuck':
-      return ['bad', `Stalled for ${formatCoarseDuration(lagStatus.forMs)}`]
-    case 'held':
-      return ['bad', 'Blocked by open transaction']
+      return [tone, `${label} for ${formatCoarseDuration(lagStatus.forMs)}`]
     case 'catchesUp':
-      return ['good', `Catching up, about ${formatCoarseDuration(lagStatus.inMs)} left`]
+      return [tone, `${label}, about ${formatCoarseDuration(lagStatus.inMs)} left`]
     default:
-      return statusLabels[lagStatus.kind]
+      return [tone, label]
   }
 }
 

@@ -83,6 +83,8 @@ export function Chart(props: ChartProps): VNode {
   const [hoveredIndex, setHoveredIndex] = useState<number | null>(null)
   const last = Math.max(1, values.length - 1)
   const top = highest(values)
+  const topText = values.some(each => each !== null) ? format(top) : 'unknown'
+  const current = values.at(-1) ?? null
   const value = hoveredIndex === null ? null : (values[hoveredIndex] ?? null)
   const x = ((hoveredIndex ?? 0) / last) * width
   return (
@@ -91,7 +93,7 @@ export function Chart(props: ChartProps): VNode {
         width="100%"
         height={height + 40}
         role="img"
-        aria-label={`${label}: current ${format(values.at(-1) ?? 0)}, maximum ${format(top)}`}
+        aria-label={`${label}: current ${current === null ? 'unknown' : format(current)}, maximum ${topText}`}
         onPointerMove={({ clientX, currentTarget }) =>
           setHoveredIndex(
             Math.round(((clientX - currentTarget.getBoundingClientRect().left) / width) * last),
@@ -99,7 +101,7 @@ export function Chart(props: ChartProps): VNode {
         }
         onPointerLeave={() => setHoveredIndex(null)}
       >
-        <text y="12">{format(top)}</text>
+        <text y="12">{topText}</text>
         <g transform="translate(0 20)">
           <path class="grid" d={`M0 0H${width}M0 ${height / 2}H${width}`} />
           <path class="hair" d={`M0 ${height}H${width}`} />

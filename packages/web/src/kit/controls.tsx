@@ -198,8 +198,16 @@ export function Menu({ label, children, class: className }: MenuProps): VNode {
         class="menu"
         popover="auto"
         onBeforeToggle={event => positionMenu(event.currentTarget)}
-        onClick={({ target, currentTarget }) => {
-          if ((target as Element).closest('button, a') !== null) currentTarget.hidePopover()
+        // An open menu would cover the controls that Tab reaches next.
+        onKeyDown={({ key, currentTarget: menu }) => {
+          if (key === 'Tab')
+            setTimeout(() => menu.matches(':focus-within') || menu.togglePopover(false))
+        }}
+        // The menu closes before its item opens a dialog, which later restores the current focus.
+        onClickCapture={({ target, currentTarget }) => {
+          if ((target as Element).closest('button, a') === null) return
+          currentTarget.hidePopover()
+          button.current?.focus()
         }}
       >
         {children}

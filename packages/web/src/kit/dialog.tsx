@@ -10,6 +10,8 @@ import {
   type PreviewOf,
   runAction,
 } from '../api.ts'
+import { withPeriod } from '../format.ts'
+import { loginNotice } from '../session.ts'
 import { Command, Field } from './controls.tsx'
 import { Notice } from './state.tsx'
 import { classes, asUserText, UserText } from './text.tsx'
@@ -95,12 +97,15 @@ function usePreview<P extends ActionPath>(action: P, input: InputOf<P> | null) {
 
 const PreviewText = ({
   result,
+  isOutdated,
   children,
 }: {
   readonly result: PreviewResponse
+  /** True while the preview of the current input is loading. */
+  readonly isOutdated: boolean
   readonly children: ComponentChildren
 }): VNode => (
-  <div class="preview stack" aria-live="polite">
+  <div class="preview stack" aria-live="polite" aria-busy={isOutdated}>
     {result.sentences.map(sentence => (
       <p>{asUserText(sentence)}</p>
     ))}
@@ -123,6 +128,8 @@ interface ActionDialogProps<P extends ActionPath> {
   readonly input: InputOf<P> | null
   /** The label of the submit button, such as `Create topic`. */
   readonly submitLabel: string
+  /** The label of the button that dismisses the dialog. The default is `Cancel`. */
+  readonly closeLabel?: string
   /** Renders the action-specific part of the preview. */
   readonly details?: (preview: PreviewOf<P>) => ComponentChildren
   readonly onDone?: (outcome: ResponseOf<P>) => void
@@ -131,6 +138,9 @@ interface ActionDialogProps<P extends ActionPath> {
   /** The form's `Field`s. */
   readonly children?: ComponentChildren
 }
+
+/** The browser (0) or a proxy got no response, although the request may have arrived. */
+const unansweredStatuses = new Set([0, 502, 504])
 
 /** Holds the preview, and runs the action only as the user has seen and confirmed it. */
 function useAction<P extends ActionPath>(props: ActionDialogProps<P>) {
@@ -157,7 +167,12 @@ function useAction<P extends ActionPath>(props: ActionDialogProps<P>) {
       if (isOpen.current) props.onClose()
     } catch (thrown) {
       const { message, status } = asApiError(thrown)
-      const sentence = status === 0 ? `${message} The change may have been applied.` : message
+      // The login form is about to replace this dialog, so it has to show the outcome.
+      if (status === 401)
+        loginNotice.value = 'Your session has ended, so your change was not applied.'
+      const sentence = unansweredStatuses.has(status)
+        ? `${withPeriod(message)} The change may have been applied.`
+        : message
       if (!isOpen.current) return toast(`"${props.title}" failed. ${sentence}`, 'bad')
       setFailure({ key: previewState.key, sentence })
       setRunning(false)
@@ -170,46 +185,83 @@ function useAction<P extends ActionPath>(props: ActionDialogProps<P>) {
   return { previewState, result, typed, setTyped, isRunning, canSubmit, submit, failureText }
 }
 
+interface NoticeState {
+  readonly result?: { readonly warnings?: readonly string[] } | null | undefined
+  readonly typed: string
+  readonly isRunning: boolean
+  readonly failureText: string | undefined
+}
+
+/** Scrolls the body of a dialog to its warnings, or to its failure. */
+function useNoticesInView({ result, typed, isRunning, failureText }: NoticeState) {
+  const body = useRef<HTMLDivElement>(null)
+  // A failure follows the preview, which can be taller than the window and is then reloaded.
+  useEffect(() => {
+    const notice = body.current?.lastElementChild
+    if (failureText === undefined || !(notice instanceof HTMLElement)) return
+    notice.scrollIntoView({ block: 'nearest' })
+    // The submit button lost the focus when it was disabled.
+    if (!document.activeElement?.matches('body, :disabled')) return
+    notice.tabIndex = -1
+    notice.focus({ preventScroll: true })
+  }, [failureText, isRunning, result])
+  // The confirmation field is always in view, so the user may not have scrolled to the warnings.
+  const showWarnings = (): void =>
+    body.current?.querySelector('.preview .notice')?.scrollIntoView({ block: 'start' })
+  // The typed name stays when the input changes, although the new preview may have other warnings.
+  useEffect(() => {
+    if (typed !== '' && failureText === undefined) showWarnings()
+  }, [JSON.stringify(result?.warnings)])
+  return { body, showWarnings }
+}
+
 /**
  * The dialog for every action that changes the cluster. Submit is enabled only while the preview
  * matches the current input.
  */
 export function ActionDialog<P extends ActionPath>(props: ActionDialogProps<P>): VNode {
   const { onClose } = props
-  const { previewState, result, typed, setTyped, isRunning, canSubmit, submit, failureText } =
-    useAction(props)
+  const state = useAction(props)
+  const { previewState, result, typed, setTyped, isRunning, canSubmit, submit, failureText } = state
   const name = result?.confirm
   const errors = [...new Set([failureText ?? [], previewState.error ?? []].flat())]
+  const { body, showWarnings } = useNoticesInView(state)
   return (
     <Dialog title={props.title} class={classes(props.isLarge && 'large')} onClose={onClose}>
       <form
+        // Names are case-sensitive, so a phone must not capitalize them.
+        autocapitalize="off"
         onSubmit={event => {
           event.preventDefault()
           void submit()
         }}
       >
-        <div class="body stack">
+        <div ref={body} class="body stack">
           {props.children}
           {result && (
-            <PreviewText result={result}>
+            <PreviewText result={result} isOutdated={!previewState.isCurrent}>
               {previewState.result && props.details?.(previewState.result)}
             </PreviewText>
           )}
-          {name !== undefined && result?.refusal === null && (
-            <Confirmation name={name} typed={typed} onType={setTyped} />
+          {/* Without a quorum, a preview can take as long as the cluster's timeout. */}
+          {props.input !== null && !result && !previewState.isCurrent && (
+            <small role="status">Waiting for the preview…</small>
           )}
           {errors.map(error => (
             <Notice tone="bad">{error}</Notice>
           ))}
         </div>
         <div class="foot row">
+          {name !== undefined && result?.refusal === null && (
+            <Confirmation name={name} typed={typed} onType={setTyped} onFocus={showWarnings} />
+          )}
           {previewState.error !== undefined && (
             <button type="button" onClick={previewState.reload}>
               Retry preview
             </button>
           )}
           <button type="button" onClick={onClose}>
-            {isRunning ? 'Close' : 'Cancel'}
+            {isRunning ? 'Close' : (props.closeLabel ?? 'Cancel')}
           </button>
           <button
             class={classes('main', name !== undefined && 'bad')}
@@ -231,6 +283,7 @@ const Confirmation = (props: {
   readonly name: string
   readonly typed: string
   readonly onType: (text: string) => void
+  readonly onFocus: () => void
 }): VNode => (
   <Field
     label="Type the name to confirm"
@@ -244,6 +297,7 @@ const Confirmation = (props: {
       autocomplete="off"
       spellcheck={false}
       value={props.typed}
+      onFocus={props.onFocus}
       onInput={event => props.onType(event.currentTarget.value)}
     />
   </Field>

@@ -2,7 +2,7 @@ import type { BusyNode } from '@trimaran/console/authorized-view'
 import type { ComponentChildren, ComponentType, VNode } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
 import type { QueryState } from '../api.ts'
-import { formatTime, joinWithAnd } from '../format.ts'
+import { formatTime, joinWithAnd, withPeriod } from '../format.ts'
 import { Empty } from './layout.tsx'
 import { Notice } from './state.tsx'
 
@@ -18,13 +18,19 @@ interface LoadedProps<T> {
 }
 
 /** Renders the result of `useApi` or `useStream`, including the loading and error states. */
-export function Loaded<T>({ query: { data, error }, children }: LoadedProps<T>): VNode {
+export function Loaded<T>({ query, children }: LoadedProps<T>): VNode {
+  const { data, error, outdatedSinceMs } = query
   if (data === undefined) return error === undefined ? <Loading /> : <Empty title={error.message} />
   return (
     <>
       {/* Status 0 (no response) is already reported by the connection banner. */}
       {error !== undefined && error.status !== 0 && (
-        <Notice tone="warn">{`${error.message} Showing the last successful response.`}</Notice>
+        <Notice tone="warn">{`${withPeriod(error.message)} Showing the last successful response.`}</Notice>
+      )}
+      {outdatedSinceMs !== undefined && (
+        <Notice tone="warn">
+          {`Still waiting for an update. This data is from ${formatTime(outdatedSinceMs)}.`}
+        </Notice>
       )}
       {children(data)}
     </>
@@ -53,12 +59,22 @@ const describeBusyNode = ({ nodeId, sampledMs }: BusyNode): string =>
 export const BusyNotice = ({ nodes }: { readonly nodes: readonly BusyNode[] }): VNode | null =>
   nodes.length === 0 ? null : <Notice>{nodes.map(describeBusyNode).join(' ')}</Notice>
 
-/** Wraps a component whose code is fetched on first render. */
+/**
+ * Wraps a component whose code is fetched on first render. `preload` fetches it earlier, while the
+ * caller waits for a response that the component needs.
+ */
 export function lazy<Props extends object>(
   load: () => Promise<ComponentType<Props>>,
-): (props: Props) => VNode {
+): ((props: Props) => VNode) & { readonly preload: () => void } {
   let Component: ComponentType<Props> | undefined
-  return function Lazy(props) {
+  const preload = (): void =>
+    void load().then(
+      loaded => (Component = loaded),
+      () => {
+        // The first render calls `load` again, and shows the failure.
+      },
+    )
+  function Lazy(props: Props): VNode {
     const [outcome, setOutcome] = useState<'loaded' | 'failed' | null>(null)
     useEffect(() => {
       if (Component !== undefined && outcome !== null) return
@@ -81,4 +97,5 @@ export function lazy<Props extends object>(
       </Empty>
     )
   }
+  return Object.assign(Lazy, { preload })
 }

@@ -40,6 +40,11 @@ interface TableProps<Row> {
   /** The key of the selected row. With `onSelect`, a click or an arrow key selects another. */
   readonly selectedKey?: string | number | null | undefined
   readonly onSelect?: (row: Row) => void
+  /**
+   * A CSS selector for the details of the selected row. A phone has no room for them beside the
+   * table, so a click or Enter scrolls to them. The arrow keys do not, to keep the focus in view.
+   */
+  readonly detailsSelector?: string
   readonly sort?: Sort | null | undefined
   readonly onSort?: (sort: Sort) => void
   /**
@@ -113,17 +118,27 @@ function Heading<Row>({ column, sort, onSort }: HeadingProps<Row>): VNode {
   )
 }
 
-function moveByKey(event: KeyboardEvent): void {
-  const row = event.currentTarget as HTMLElement
-  const next = {
-    ArrowDown: row.nextElementSibling,
-    ArrowUp: row.previousElementSibling,
-    Enter: row,
-  }[event.key]
-  if (event.target !== row || !(next instanceof HTMLElement)) return
-  event.preventDefault()
-  next.focus()
-  next.click()
+/** Returns the handlers with which a click or a key selects `rows[index]` or its neighbor. */
+function selectionHandlers<Row>(props: TableProps<Row>, rows: readonly Row[], index: number) {
+  const { onSelect, detailsSelector } = props
+  if (onSelect === undefined) return {}
+  const open = (): void => {
+    onSelect(rows[index] as Row)
+    if (detailsSelector !== undefined && matchMedia('(width <= 700px)').matches)
+      requestAnimationFrame(() => document.querySelector(detailsSelector)?.scrollIntoView())
+  }
+  const onKeyDown = (event: KeyboardEvent): void => {
+    const element = event.currentTarget as HTMLElement
+    const step = { ArrowDown: 1, ArrowUp: -1, Enter: 0 }[event.key]
+    const next = step === undefined ? undefined : rows[index + step]
+    if (event.target !== element || next === undefined) return
+    event.preventDefault()
+    if (step === 0) return open()
+    const neighbor = step === 1 ? element.nextElementSibling : element.previousElementSibling
+    ;(neighbor as HTMLElement).focus()
+    onSelect(next)
+  }
+  return { onClick: open, onKeyDown }
 }
 
 const Spacer = ({ rows }: { readonly rows: number }): VNode | null =>
@@ -184,14 +199,13 @@ export function Table<Row>(props: TableProps<Row>): VNode {
           onPointerLeave={() => (frozenOrder.current = null)}
         >
           <Spacer rows={first} />
-          {rendered.map(row => (
+          {rendered.map((row, index) => (
             <tr
               key={rowKey(row)}
               class={classes(onSelect && 'choosable', rowKey(row) === selectedKey && 'chosen')}
               aria-current={rowKey(row) === selectedKey || undefined}
               tabIndex={onSelect && (row === tabStop ? 0 : -1)}
-              onClick={onSelect && (() => onSelect(row))}
-              onKeyDown={onSelect && moveByKey}
+              {...selectionHandlers(props, rendered, index)}
             >
               {columns.map(({ cell, isNumber, wraps }) => (
                 <td class={classes(isNumber && 'num', wraps && 'wraps')}>

@@ -3,8 +3,8 @@
  * are docked below every screen.
  */
 import type { LabAction, LabState, LessonState, LoadSettings } from '@trimaran/console/lab'
-import type { VNode } from 'preact'
-import { useState } from 'preact/hooks'
+import type { ComponentChildren, RefObject, VNode } from 'preact'
+import { useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { asApiError, runAction, useApi, type ActionPath, type InputOf } from '../api.ts'
 import { formatNumber } from '../format.ts'
 import { SegmentedControl, classes, Menu, Notice, Select, toast } from '../kit/index.ts'
@@ -12,6 +12,27 @@ import { navigateTo, href } from '../location.ts'
 
 const runLabAction = <P extends ActionPath>(path: P, input: InputOf<P>): void =>
   void runAction(path, input).catch((error: unknown) => toast(asApiError(error).message, 'bad'))
+
+const clearFaults = (): void => runLabAction('actions/lab-mend', {})
+
+interface ButtonProps {
+  readonly isMain?: boolean
+  readonly isDisabled: boolean
+  readonly onClick: () => void
+  readonly children: ComponentChildren
+}
+
+/** Every press disables the buttons for a moment, and the `disabled` attribute drops the focus. */
+const Button = ({ isMain, isDisabled, onClick, children }: ButtonProps): VNode => (
+  <button
+    type="button"
+    class={classes(isMain && 'main')}
+    aria-disabled={isDisabled}
+    onClick={isDisabled ? undefined : onClick}
+  >
+    {children}
+  </button>
+)
 
 const labels: Readonly<Record<LabAction, string>> = {
   kill: 'Kill',
@@ -38,14 +59,13 @@ function Faults({ lab }: { readonly lab: LabState }): VNode {
   const [node, choose] = useState(1)
   const validActions = lab.nodes.find(({ id }) => id === node)?.can ?? []
   const button = (action: LabAction, isRecovery = false): VNode => (
-    <button
-      type="button"
-      class={classes(isRecovery && 'main')}
-      disabled={lab.busyWith !== null || !validActions.includes(action)}
+    <Button
+      isMain={isRecovery}
+      isDisabled={lab.busyWith !== null || !validActions.includes(action)}
       onClick={() => runLabAction('actions/lab-act', { action, node })}
     >
       {labels[action]}
-    </button>
+    </Button>
   )
   const options = lab.nodes.map(({ id }) => [id, `Node ${id}`] as const)
   return (
@@ -95,73 +115,79 @@ function Load({ pace }: { readonly pace: LoadSettings }): VNode {
 
 function Lesson({
   lesson,
-  busyWith,
+  isBusy,
 }: {
   readonly lesson: LessonState
-  readonly busyWith: string | null
+  readonly isBusy: boolean
 }): VNode {
   return (
     <div class="lesson">
       <b>
-        {lesson.title}{' '}
+        {lesson.number}. {lesson.title}{' '}
         <small>
-          {lesson.step} of {lesson.steps}
+          step {lesson.step} of {lesson.steps}
         </small>
       </b>
       <p aria-live="polite">{lesson.text}</p>
       {lesson.button === null ? (
-        <a href={href(['why'])}>See what happened</a>
+        <a href={href(['why'], { event: lesson.eventId })}>See what happened</a>
       ) : (
-        <button
-          type="button"
-          class="main"
-          disabled={busyWith !== null}
-          onClick={() => runLabAction('actions/lab-step', {})}
-        >
-          {busyWith === null ? lesson.button : `${lesson.button}…`}
-        </button>
+        <Button isMain isDisabled={isBusy} onClick={() => runLabAction('actions/lab-step', {})}>
+          {isBusy ? `${lesson.button}…` : lesson.button}
+        </Button>
       )}
-      <button
-        type="button"
-        disabled={busyWith !== null}
-        onClick={() => runLabAction('actions/lab-mend', {})}
-      >
+      <Button isDisabled={isBusy} onClick={clearFaults}>
         {lesson.button === null ? 'Close' : 'Leave'}
-      </button>
+      </Button>
     </div>
   )
 }
 
 function Lessons({ lab }: { readonly lab: LabState }): VNode {
+  const isBusy = lab.busyWith !== null
   const startLesson = (number: number): void => {
     runLabAction('actions/lab-lesson', { number })
     navigateTo(href(['topics', lab.topic, 'replicas'], { partition: 0 }))
   }
   return (
-    <Menu
-      label={
-        lab.lesson === null ? 'Lessons' : `Lesson ${lab.lesson.number} of ${lab.lessons.length}`
-      }
-    >
+    <Menu label="Lessons" class="lessons">
       {lab.lessons.map((title, at) => (
-        <button type="button" disabled={lab.busyWith !== null} onClick={() => startLesson(at + 1)}>
+        <Button isDisabled={isBusy} onClick={() => startLesson(at + 1)}>
           {at + 1}. {title}
-        </button>
+        </Button>
       ))}
-      <button
-        type="button"
-        disabled={lab.busyWith !== null}
-        onClick={() => runLabAction('actions/lab-mend', {})}
-      >
+      <Button isDisabled={isBusy} onClick={clearFaults}>
         Clear all faults
-      </button>
+      </Button>
     </Menu>
   )
 }
 
+/**
+ * If the focus is in the dock, moves it to what comes next when a lesson begins or the focused
+ * control is removed. The dock is last on the page, so it takes many key presses to get back.
+ */
+function useDockFocus(lessonNumber: number | undefined): RefObject<HTMLElement | null> {
+  const dock = useRef<HTMLElement>(null)
+  const hadFocus = dock.current?.contains(document.activeElement) === true
+  const focusNext = (): void =>
+    dock.current
+      ?.querySelector<HTMLElement>('.lesson :is(a, button), .main, .lessons')
+      ?.focus({ preventScroll: true })
+  useLayoutEffect(() => {
+    if (hadFocus && lessonNumber !== undefined) focusNext()
+  }, [lessonNumber])
+  useLayoutEffect(() => {
+    if (hadFocus && document.activeElement === document.body) focusNext()
+  })
+  return dock
+}
+
 export function Dock(): VNode | null {
   const { data: lab } = useApi('lab', {}, { pollIntervalMs: 300 })
+  const dock = useDockFocus(lab?.lesson?.number)
   if (lab === undefined) return null
+  const isBusy = lab.busyWith !== null
   const { acknowledged, lost, duplicated } = lab.tally
   const counter = (value: number, word: string, isBad = value > 0): VNode => (
     <span class={isBad ? 'bad' : 'soft'}>
@@ -169,25 +195,34 @@ export function Dock(): VNode | null {
     </span>
   )
   return (
-    <aside class="dock" aria-label="Lab">
-      {lab.lesson !== null && <Lesson lesson={lab.lesson} busyWith={lab.busyWith} />}
-      {lab.failure !== null && (
-        <div class="lesson">
-          <Notice tone="bad">{lab.failure}</Notice>
-        </div>
-      )}
-      <b>Lab</b>
-      <Faults lab={lab} />
-      <Load pace={lab.pace} />
-      <small role="status">
-        {lab.lesson === null && lab.busyWith !== null && `${lab.busyWith}…`}
-      </small>
-      <div class="row end tally">
-        {counter(acknowledged, 'acknowledged', false)}
-        {counter(lost, 'lost')}
-        {counter(duplicated, 'duplicated')}
+    <aside ref={dock} class="dock" aria-label="Lab">
+      <div class="guide">
+        {lab.lesson !== null && <Lesson lesson={lab.lesson} isBusy={isBusy} />}
+        {lab.interruption !== null && (
+          <div class="lesson" role="status">
+            <Notice tone="warn">{lab.interruption}</Notice>
+            <Button isDisabled={isBusy} onClick={clearFaults}>
+              Clear all faults
+            </Button>
+          </div>
+        )}
+        {lab.failure !== null && (
+          <div class="lesson">
+            <Notice tone="bad">{lab.failure}</Notice>
+          </div>
+        )}
       </div>
-      <Lessons lab={lab} />
+      <div class="controls">
+        <Faults lab={lab} />
+        <Load pace={lab.pace} />
+        <small role="status">{lab.lesson === null && isBusy && `${lab.busyWith}…`}</small>
+        <div class="row end tally">
+          {counter(acknowledged, 'acknowledged', false)}
+          {counter(lost, 'lost')}
+          {counter(duplicated, 'duplicated')}
+        </div>
+        <Lessons lab={lab} />
+      </div>
     </aside>
   )
 }

@@ -132,9 +132,10 @@ interface LinksProps {
 /** The state of the connection from one node to another, as one cell of the links table. */
 function Link({
   from,
-  to,
+  target,
   quorum,
-}: Pick<LinksProps, 'quorum'> & { readonly from: NodeRow; readonly to: number }): VNode | null {
+}: Pick<LinksProps, 'quorum'> & Readonly<Record<'from' | 'target', NodeRow>>): VNode | null {
+  const to = target.nodeId
   if (from.nodeId === to) return null
   if (from.uptimeMs === null) return <span class="soft">unknown</span>
   const failure = from.unreachable.find(({ nodeId }) => nodeId === to)
@@ -144,6 +145,9 @@ function Link({
         <StatusLabel tone="bad">{`Down for ${formatCoarseDuration(failure.forMs)}`}</StatusLabel>
       </span>
     )
+  // A node that has lost all its links reports none, which is also what older nodes report.
+  if (target.state.health === 'down' || target.state.health === 'silent')
+    return <StatusLabel tone="bad">{target.state.text}</StatusLabel>
   const link = from.links.find(({ nodeId }) => nodeId === to)
   if (link === undefined && from.links.length > 0) return <span class="soft">not in use</span>
   if (link !== undefined && link.state !== 'connected')
@@ -184,9 +188,9 @@ const Links = ({ rows, quorum }: LinksProps): VNode => (
       rowKey={node => node.nodeId}
       columns={[
         { title: 'From', cell: node => `Node ${node.nodeId}` },
-        ...rows.map(({ nodeId }) => ({
-          title: `To node ${nodeId}`,
-          cell: (node: NodeRow) => <Link from={node} to={nodeId} quorum={quorum} />,
+        ...rows.map(target => ({
+          title: `To node ${target.nodeId}`,
+          cell: (node: NodeRow) => <Link from={node} target={target} quorum={quorum} />,
         })),
       ]}
     />

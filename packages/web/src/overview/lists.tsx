@@ -3,14 +3,21 @@
  * `outlook` is a group's lag status, `curve` a time series, and `lately` the recent incidents.
  */
 import type { VNode } from 'preact'
-import type { ResponseOf } from '../api.ts'
+import type { QueryState, ResponseOf } from '../api.ts'
 import { formatSize, formatNumber, formatRate, formatCoarseDuration } from '../format.ts'
 import { timeLagText, lagText, LagStatusLabel, statusLabelOf } from '../groups/lag-status.tsx'
-import { Card, Empty, Notice, StatusIcon, Sparkline, Table, UserText } from '../kit/index.ts'
+import {
+  Card,
+  Empty,
+  Loaded,
+  Notice,
+  StatusIcon,
+  Sparkline,
+  Table,
+  UserText,
+} from '../kit/index.ts'
 import { href } from '../location.ts'
 import { TopicState } from '../topics/topic-state.tsx'
-
-type Overview = ResponseOf<'overview'>
 
 const Name = ({ section, name }: { readonly section: string; readonly name: string }): VNode => (
   <a class="name" href={href([section, name])}>
@@ -31,13 +38,7 @@ const ViewAllLink = ({
     </a>
   )
 
-export function WorstTopics({ overview: { topics } }: { readonly overview: Overview }): VNode {
-  if ('failure' in topics)
-    return (
-      <Card title="Topics">
-        <Empty title={topics.failure} />
-      </Card>
-    )
+export function WorstTopics({ topics }: ResponseOf<'overview/cluster'>): VNode {
   const create = (
     <a class="button main" href={href(['topics'])}>
       Create a topic
@@ -81,14 +82,27 @@ export function WorstTopics({ overview: { topics } }: { readonly overview: Overv
 
 const sinceFirstVisit = 'History starts when the console is first opened.'
 
-export function WorstGroups({ overview: { groups } }: { readonly overview: Overview }): VNode {
-  if ('failure' in groups)
-    return (
-      <Card title="Groups">
-        <Empty title={groups.failure} />
-      </Card>
+type Groups = ResponseOf<'groups'>
+
+const lacksGroups = ({ silent, loading }: Groups): boolean => silent.length + loading.length > 0
+
+export function WorstGroups({ query }: { readonly query: QueryState<Groups> }): VNode {
+  const { data } = query
+  const link =
+    data === undefined || lacksGroups(data) ? (
+      <a href={href(['groups'])}>View groups →</a>
+    ) : (
+      <ViewAllLink section="groups" total={data.total} />
     )
-  const isIncomplete = groups.silent.length + groups.loading.length > 0
+  return (
+    <Card title="Groups" note="most lagging first" end={link}>
+      <Loaded query={query}>{groups => <GroupTable {...groups} />}</Loaded>
+    </Card>
+  )
+}
+
+function GroupTable(groups: Groups): VNode {
+  const isIncomplete = lacksGroups(groups)
   const empty = isIncomplete ? (
     <Empty title="Groups are unavailable">
       A group coordinator is not responding or is still loading.
@@ -100,17 +114,7 @@ export function WorstGroups({ overview: { groups } }: { readonly overview: Overv
     </Empty>
   )
   return (
-    <Card
-      title="Groups"
-      note="most lagging first"
-      end={
-        isIncomplete ? (
-          <a href={href(['groups'])}>View groups →</a>
-        ) : (
-          <ViewAllLink section="groups" total={groups.total} />
-        )
-      }
-    >
+    <>
       {isIncomplete && groups.total > 0 && (
         <Notice tone="warn">
           Groups may be missing, because a node is not responding or is still loading.
@@ -135,7 +139,7 @@ export function WorstGroups({ overview: { groups } }: { readonly overview: Overv
           { title: 'Time lag', isNumber: true, cell: timeLagText },
         ]}
       />
-    </Card>
+    </>
   )
 }
 
@@ -144,7 +148,7 @@ export const RecentIncidents = ({
   incidents,
   nowMs,
 }: {
-  readonly incidents: Overview['lately']
+  readonly incidents: ResponseOf<'overview/health'>['lately']
   readonly nowMs: number
 }): VNode => (
   <Card title="Recent incidents" end={<a href={href(['why'])}>Why →</a>}>

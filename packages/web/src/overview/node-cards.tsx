@@ -23,7 +23,7 @@ import {
 } from '../kit/index.ts'
 import { href } from '../location.ts'
 
-type Overview = ResponseOf<'overview'>
+type Cluster = ResponseOf<'overview/cluster'>
 
 const rows = 3
 const columnsMax = 35
@@ -78,7 +78,7 @@ function Squares({
       role="img"
       aria-label={label}
     >
-      {squares.length === 0 && <text y="20">No replicas</text>}
+      {squares.length === 0 && <text y="20">No visible replicas</text>}
       {squares.map((className, index) => {
         const inset = className === 'absent' ? 0.5 : 0
         const [x, y] = [
@@ -147,8 +147,11 @@ function stateText(node: NodeRow, nowMs: number): string {
     : state.text
 }
 
-function QuorumState({ quorum, nodes }: Pick<Overview, 'quorum' | 'nodes'>): VNode | null {
-  if (quorum === null) return null
+function QuorumState({ quorum, nodes, busy, seesCluster }: Cluster): VNode | null {
+  if (quorum === null)
+    return seesCluster && busy.length > 0 ? (
+      <StatusLabel tone="plain">Quorum: unknown</StatusLabel>
+    ) : null
   const all = quorum.voters.length
   // The quorum leader still counts a voter for several seconds after its last fetch, so exclude
   // nodes known to be down.
@@ -170,11 +173,8 @@ function QuorumState({ quorum, nodes }: Pick<Overview, 'quorum' | 'nodes'>): VNo
 
 const cardsMax = 9
 
-export function NodeCards({
-  overview: { nodes, quorum, verdict },
-}: {
-  readonly overview: Overview
-}): VNode {
+export function NodeCards(cluster: Cluster): VNode {
+  const { nodes, sampledMs } = cluster
   const unhealthyFirst = nodes.toSorted(
     (a, b) => Number(a.state.tone === 'good') - Number(b.state.tone === 'good'),
   )
@@ -195,7 +195,7 @@ export function NodeCards({
               node.isVoter && <Tag>voter</Tag>,
               node.isActiveController && !isDown(node) && <Tag tone="good">controller</Tag>,
             ]}
-            end={<StatusLabel tone={node.state.tone}>{stateText(node, verdict.atMs)}</StatusLabel>}
+            end={<StatusLabel tone={node.state.tone}>{stateText(node, sampledMs)}</StatusLabel>}
             padded
           >
             <Squares replicas={node.replicas} perSquare={perSquare} />
@@ -214,7 +214,7 @@ export function NodeCards({
         />
         <span class="row end">
           {shown.length < nodes.length && <a href={href(['nodes'])}>All {nodes.length} nodes →</a>}
-          <QuorumState quorum={quorum} nodes={nodes} />
+          <QuorumState {...cluster} />
         </span>
       </div>
     </>

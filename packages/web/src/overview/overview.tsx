@@ -24,7 +24,7 @@ import { buildTimeLabels } from '../why/steps.ts'
 import { RecentIncidents, WorstGroups, WorstTopics } from './lists.tsx'
 import { NodeCards } from './node-cards.tsx'
 
-export type OverviewResponse = ResponseOf<'overview'>
+type Health = ResponseOf<'overview/health'>
 
 const urgencies = {
   bad: 'Action required',
@@ -88,11 +88,7 @@ const SuggestedFixes = ({ verdict }: { readonly verdict: HealthVerdict }): VNode
 const linksMax = 5
 
 /** Shows the chain of causes. A long chain is shortened to its first and last events. */
-function Chain({
-  overview: { verdict, eventCount },
-}: {
-  readonly overview: OverviewResponse
-}): VNode {
+function Chain({ verdict, eventCount }: Health): VNode {
   const { chain } = verdict
   // The chain may stop short of the current impact: writes are rejected as soon as the ISR is too
   // small, but that event is emitted only when a producer attempts one. In that case the cluster
@@ -151,8 +147,8 @@ function Chain({
   )
 }
 
-function OverviewContent({ overview }: { readonly overview: OverviewResponse }): VNode {
-  const { verdict, lately } = overview
+function HealthSummary(health: Health): VNode {
+  const { verdict, lately } = health
   useTitle(verdict.label)
   const hasRemedies = verdict.remedies.length > 0
   const showsRecentIncidents = verdict.chain.length === 0 && !hasRemedies && lately.length > 0
@@ -163,27 +159,39 @@ function OverviewContent({ overview }: { readonly overview: OverviewResponse }):
         {hasRemedies && <SuggestedFixes verdict={verdict} />}
         {showsRecentIncidents && <RecentIncidents incidents={lately} nowMs={verdict.atMs} />}
       </section>
-      {verdict.chain.length > 0 && <Chain overview={overview} />}
-      <BusyNotice nodes={overview.busy} />
-      <NodeCards overview={overview} />
-      <div class="halves">
-        <WorstTopics overview={overview} />
-        <WorstGroups overview={overview} />
-      </div>
+      {verdict.chain.length > 0 && <Chain {...health} />}
     </>
   )
 }
 
+const groupsMax = 5
+
+/** Each part has its own request, so that a slow one does not keep the others from updating. */
 export function Overview(): VNode {
-  const query = useApi('overview', {})
+  const health = useApi('overview/health', {})
+  const cluster = useApi('overview/cluster', {})
+  const groups = useApi('groups', { order: 'lag', limit: groupsMax })
   useEffect(() => {
-    if (query.error !== undefined) currentHealthVerdict.value = undefined
-    else if (query.data !== undefined) currentHealthVerdict.value = query.data.verdict
-  }, [query])
+    if (health.error !== undefined || health.outdatedSinceMs !== undefined)
+      currentHealthVerdict.value = undefined
+    else if (health.data !== undefined) currentHealthVerdict.value = health.data.verdict
+  }, [health])
   return (
     <>
-      {query.data === undefined && <h1 class="unseen">Overview</h1>}
-      <Loaded query={query}>{overview => <OverviewContent overview={overview} />}</Loaded>
+      {health.data === undefined && <h1 class="unseen">Overview</h1>}
+      <Loaded query={health}>{data => <HealthSummary {...data} />}</Loaded>
+      <Loaded query={cluster}>
+        {data => (
+          <>
+            <BusyNotice nodes={data.busy} />
+            <NodeCards {...data} />
+            <div class="halves">
+              <WorstTopics {...data} />
+              <WorstGroups query={groups} />
+            </div>
+          </>
+        )}
+      </Loaded>
     </>
   )
 }

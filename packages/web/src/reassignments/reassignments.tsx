@@ -47,6 +47,8 @@ const Cancel = ({
         action="actions/cancel-moves"
         input={scope}
         submitLabel="Cancel reassignment"
+        // "Cancel" would seem to do the same as the other button.
+        closeLabel="Close"
         onClose={close}
       />
     )}
@@ -90,7 +92,8 @@ const partitionLink = ({
   </a>
 )
 
-function ReassignmentState({ down, waitsFor }: ReassignmentRow): VNode {
+function ReassignmentState({ down, waitsFor, lacksLeader }: ReassignmentRow): VNode {
+  if (lacksLeader) return <StatusLabel tone="bad">Waiting for a leader to copy from</StatusLabel>
   if (down.length > 0)
     return (
       <StatusLabel tone="warn">{`Waiting for ${formatNodeList(down)}, which ${down.length === 1 ? 'is' : 'are'} down`}</StatusLabel>
@@ -130,7 +133,7 @@ const reassignmentColumns: Column<ReassignmentRow>[] = [
 ]
 
 function InProgress({ status, pager }: { readonly status: Status; readonly pager: VNode }): VNode {
-  const { total, copiedBytes, totalBytes } = status
+  const { total, copiedBytes, totalBytes, areSizesKnown } = status
   const throttle = status.nodes.find(node => node.throttle !== null)?.throttle ?? undefined
   const buttons = (
     <>
@@ -149,7 +152,7 @@ function InProgress({ status, pager }: { readonly status: Status; readonly pager
       title="In progress"
       note={
         total > 0 &&
-        `${pluralize(total, 'partition')}, ${formatSize(copiedBytes)} of ${formatSize(totalBytes)} copied`
+        `${pluralize(total, 'partition')}, ${formatSize(copiedBytes)} of ${areSizesKnown ? formatSize(totalBytes) : 'an unknown total'} copied`
       }
       end={buttons}
     >
@@ -238,7 +241,7 @@ const Leaders = ({ leaders, schedule }: Status): VNode => (
             cell: row => (
               <StatusLabel
                 tone={row.isElectable ? 'good' : 'warn'}
-              >{`node ${row.replicas[0]}, ${row.isElectable ? 'in sync' : 'out of sync'}`}</StatusLabel>
+              >{`node ${row.replicas[0]}, ${row.isDown ? 'down' : row.isElectable ? 'in sync' : 'out of sync'}`}</StatusLabel>
             ),
           },
         ]}

@@ -166,7 +166,9 @@ export function Produce({ topic, onClose }: DialogProps): VNode {
   const [draft, setDraft] = useState<Draft>({ key: null, value: blank, headers: [] })
   const [text, setText] = useState('')
   const partition = numberIn(text)
-  const input = partition === null ? null : { topic, partition, ...draft }
+  // A row that was added and left blank is not meant as a header with an empty name.
+  const headers = draft.headers.filter(({ name, value }) => name !== '' || value?.text !== '')
+  const input = partition === null ? null : { topic, partition, ...draft, headers }
   return (
     <ActionDialog
       title={`Produce to ${topic}`}

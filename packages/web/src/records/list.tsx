@@ -109,15 +109,6 @@ function buildColumns({ rows, columns }: RecordList): (Column<RecordRow> | false
   ]
 }
 
-/** On a phone the detail pane is below the list, so scroll it into view. */
-function choose(row: RecordRow): void {
-  setQuery({ at: recordKeyOf(row) })
-  if (matchMedia('(width <= 700px)').matches)
-    requestAnimationFrame(() =>
-      document.querySelector('.record')?.scrollIntoView({ block: 'nearest' }),
-    )
-}
-
 interface ListProps {
   readonly listed: RecordList
   readonly chosen: string | undefined
@@ -140,7 +131,8 @@ export const List = ({ listed, chosen, empty }: ListProps): VNode => (
       rowKey={recordKeyOf}
       columns={buildColumns(listed)}
       selectedKey={chosen}
-      onSelect={choose}
+      onSelect={row => setQuery({ at: recordKeyOf(row) })}
+      detailsSelector=".record"
       empty={empty}
     />
   </>

@@ -20,6 +20,7 @@ function summaryText(
   const side = search.order === 'newest' ? 'newest' : 'first'
   if (search.filter === undefined) {
     if (isComplete(results)) return [pluralize(rows.length, 'record'), 'and no more in this range.']
+    if (rows.length === 0) return ['Nothing read so far', '']
     const remaining = coverage?.offsetsLeft ?? 0
     return [
       `The ${side} ${pluralize(rows.length, 'record')}`,

@@ -204,7 +204,13 @@ export function Toolbar({
     setQuery({ ...changes, ...(isEdited && { filter: text, at: null }) })
   const submit = (): void => (isEdited ? apply({}) : onRepeat())
   const selectMode = (follows: boolean): void => {
-    if (follows !== isFollowing) apply({ mode: follows ? 'follow' : null })
+    if (follows !== isFollowing) {
+      apply({ mode: follows ? 'follow' : null })
+      // The other mode has its own toolbar, so the focused button is about to be replaced.
+      requestAnimationFrame(() =>
+        document.querySelector<HTMLElement>('[aria-label=Mode] [aria-pressed=true]')?.focus(),
+      )
+    }
     // Restarting an unchanged tail would discard its rows.
     else if (isEdited || !follows) submit()
   }

@@ -100,7 +100,7 @@ export function SubjectList({ topic }: { readonly topic?: string }): VNode {
     <Card
       title={data ? pluralize(data.total, 'subject') : 'Subjects'}
       note={data && `in the ${data.registry} registry`}
-      end={filter('Filter subjects')}
+      end={filter('Filter subjects by name')}
     >
       <Loaded query={query}>
         {({ rows, total }) => (

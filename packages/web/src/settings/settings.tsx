@@ -1,4 +1,5 @@
 /** The Settings tab, which lists and changes the configs of a topic, a node or all nodes. */
+import { tableFilter } from '@trimaran/common/table-filter'
 import type { SettingRow, Source } from '@trimaran/console/settings/routes'
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
@@ -166,13 +167,14 @@ export function Settings(owner: Owner): VNode {
         {close => <Change {...owner} row={row} onDone={setRollback} onClose={close} />}
       </DialogButton>
     )
+  const matches = tableFilter(filter)
   const empty = (
     <Empty title={filter === '' ? 'No cluster-wide settings' : `No setting matches "${filter}"`} />
   )
   return (
     <>
       <div class="row">
-        <SearchBox label="Filter by name" value={filter} onChange={setFilter} />
+        <SearchBox label="Filter settings" value={filter} onChange={setFilter} />
         <div class="row end">
           <DialogButton label="Set a value…" disabledReason={disabledReason}>
             {close => <Change {...owner} onDone={setRollback} onClose={close} />}
@@ -195,7 +197,7 @@ export function Settings(owner: Owner): VNode {
           >
             <Table
               label="Settings"
-              rows={rows.filter(row => row.name.includes(filter.trim().toLowerCase()))}
+              rows={rows.filter(row => matches([row.name, row.value], [sources[row.source]]))}
               rowKey={row => row.name}
               columns={[
                 ...shownColumns,

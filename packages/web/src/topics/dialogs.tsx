@@ -11,6 +11,21 @@ interface ClosableProps {
 
 const count = { unit: 'count', min: 1, max: 0x7fffffff } as const
 
+/** Parses `key=value` lines. The problem is null if all of them are valid. */
+function parseSettings(text: string) {
+  const settings = new Map<string, string>()
+  let problem: string | null = null
+  for (const line of text.split('\n').map(each => each.trim())) {
+    if (line === '') continue
+    const at = line.indexOf('=')
+    const key = line.slice(0, at).trim()
+    if (at < 1) problem ??= `"${line}" is not of the form key=value.`
+    else if (settings.has(key)) problem ??= `${key} is set twice. Remove one of its lines.`
+    else settings.set(key, line.slice(at + 1).trim())
+  }
+  return { settings: Object.fromEntries(settings), problem }
+}
+
 export function CreateTopic({ onClose }: ClosableProps): VNode {
   const [name, setName] = useState('')
   const placeholder = 'cluster default'
@@ -22,17 +37,7 @@ export function CreateTopic({ onClose }: ClosableProps): VNode {
     placeholder,
   })
   const [text, setText] = useState('')
-  const lines = text
-    .split('\n')
-    .map(line => line.trim())
-    .filter(line => line !== '')
-  const invalidLine = lines.find(line => line.indexOf('=') < 1)
-  const settings = Object.fromEntries(
-    lines.map(line => [
-      line.slice(0, line.indexOf('=')).trim(),
-      line.slice(line.indexOf('=') + 1).trim(),
-    ]),
-  )
+  const { settings, problem } = parseSettings(text)
   const topic = name.trim()
   const input = {
     topic,
@@ -45,9 +50,7 @@ export function CreateTopic({ onClose }: ClosableProps): VNode {
       title="Create a topic"
       action="actions/create-topic"
       input={
-        topic !== '' && invalidLine === undefined && partitions.isValid && replicas.isValid
-          ? input
-          : null
+        topic !== '' && problem === null && partitions.isValid && replicas.isValid ? input : null
       }
       submitLabel="Create topic"
       onDone={() => navigateTo(href(['topics', topic]))}
@@ -74,9 +77,7 @@ export function CreateTopic({ onClose }: ClosableProps): VNode {
           onInput={event => setText(event.currentTarget.value)}
         />
       </Field>
-      {invalidLine !== undefined && (
-        <Notice>{`"${invalidLine}" is not of the form key=value.`}</Notice>
-      )}
+      {problem !== null && <Notice>{problem}</Notice>}
     </ActionDialog>
   )
 }

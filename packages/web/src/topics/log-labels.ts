@@ -39,7 +39,11 @@ export function formatReplicaRole(
       : `last seen ${formatCoarseDuration(ageMs)} ago`
   if (nodeId === leaderId) return `leader, epoch ${leaderEpoch}`
   if (health === 'cutOff') return `isolated, ${sync}`
-  if (replica?.role === 'leader') return 'stale leader'
+  // A node can learn of its election before the broker that supplied the metadata does.
+  if (replica?.role === 'leader')
+    return replica.leaderEpoch > leaderEpoch
+      ? `leader, epoch ${replica.leaderEpoch}`
+      : 'stale leader'
   return leaderId === null ? 'no leader' : `follower, ${sync}`
 }
 
@@ -54,11 +58,11 @@ function divergenceText(snapshot: PartitionSnapshot): string {
         replicaView.replica?.role === 'leader'
           ? 'None was acknowledged with acks=all.'
           : 'None is known to be committed.'
-      const formatKafkaError =
+      const consequence =
         divergent.committed > 0
           ? `${formatNumber(divergent.committed)} of them were committed, and are lost.`
           : uncommitted
-      return `Node ${replicaView.nodeId} has ${pluralize(divergent.all, 'record')} that the leader does not have. ${formatKafkaError}`
+      return `Node ${replicaView.nodeId} has ${pluralize(divergent.all, 'record')} that the leader does not have. ${consequence}`
     })
     .join(' ')
 }
@@ -77,7 +81,9 @@ export function partitionSummaryText(
   if (state.health === 'leaderSilent')
     return [
       `Node ${leaderId} is the leader, but is not responding.`,
-      'Once the controller fences it, an in-sync replica takes over.',
+      isr.some(nodeId => nodeId !== leaderId)
+        ? 'Once the controller fences it, an in-sync replica takes over.'
+        : 'No other replica is in sync, so the partition may be offline until it returns.',
     ]
   const staleLeader = copies.find(
     ({ nodeId, replica, isSilent }) =>

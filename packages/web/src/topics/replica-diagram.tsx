@@ -78,8 +78,11 @@ function buildMarkers(
 ): OffsetMarker[] {
   const leader = leaderOf(snapshot)
   const highWatermark = highWatermarkOf(snapshot)
+  // Without a leader, the replicas that respond give only a lower bound.
+  const lowerBound = highWatermark === 0 ? 'unknown' : `at least ${formatNumber(highWatermark)}`
+  const value = snapshot.highWatermark === null ? lowerBound : formatNumber(highWatermark)
   const markers: OffsetMarker[] = [
-    { offset: highWatermark, text: `High watermark ${formatNumber(highWatermark)}`, isMain: true },
+    { offset: highWatermark, text: `High watermark ${value}`, isMain: true },
   ]
   if (leader !== null && leader.lastStableOffset < highWatermark)
     markers.push({

@@ -190,7 +190,7 @@ function Live({
   if (isLive) readers.current = groupOffsets?.rows ?? readers.current
   const quorum = snapshots.data?.quorum ?? null
   return (
-    <div class={quorum === null ? undefined : 'split'}>
+    <div id="partition" class={quorum === null ? undefined : 'split'}>
       <Card
         title={`Partition ${partition}`}
         note="the log tail of each replica"
@@ -245,6 +245,7 @@ export function Replicas({ topic }: { readonly topic: string }): VNode {
                 columns={buildColumns(rows, changes)}
                 selectedKey={partition}
                 onSelect={row => setQuery({ partition: row.partition })}
+                detailsSelector="#partition"
               />
               <Pager
                 offset={offset}

@@ -3,7 +3,7 @@
  * disabled: `grow` is adding partitions, and `move` is reassigning them.
  */
 import type { ComponentChildren, VNode } from 'preact'
-import { useState } from 'preact/hooks'
+import { useEffect, useState } from 'preact/hooks'
 import { useApi, type ResponseOf } from '../api.ts'
 import { formatSize, formatNumber, pluralize } from '../format.ts'
 import {
@@ -18,6 +18,7 @@ import {
   Tabs,
   Title,
   toast,
+  UnresponsiveNotice,
 } from '../kit/index.ts'
 import { href } from '../location.ts'
 import { AddPartitions, DeleteTopic } from './dialogs.tsx'
@@ -45,6 +46,7 @@ const ElectPreferred = lazy(async () => (await import('../reassignments/plan.tsx
 
 const Traffic = ({ topic }: { readonly topic: TopicDetails }): VNode => (
   <>
+    <UnresponsiveNotice nodes={topic.silent.filter(id => topic.brokerIds.includes(id))} />
     <Charts {...topic} />
     <ClientRates topic={topic} />
     <div class="halves">
@@ -72,23 +74,25 @@ const Traffic = ({ topic }: { readonly topic: TopicDetails }): VNode => (
 const tabs: readonly (readonly [
   id: string,
   label: string,
+  code: { readonly preload: () => void },
   draw: (topic: TopicDetails) => VNode,
 ])[] = [
   [
     'records',
     'Records',
+    Records,
     ({ name, partitionCount, whyNot }) => (
       <Records topic={name} partitionCount={partitionCount} whyNotProduce={whyNot.write} />
     ),
   ],
-  ['replicas', 'Replicas', ({ name }) => <Replicas topic={name} />],
-  ['traffic', 'Traffic', topic => <Traffic topic={topic} />],
-  ['groups', 'Groups', ({ name }) => <GroupList topic={name} />],
-  ['producers', 'Producers', ({ name }) => <Producers topic={name} />],
-  ['schemas', 'Schemas', ({ name }) => <SubjectList topic={name} />],
-  ['settings', 'Settings', ({ name }) => <Settings of="topic" name={name} />],
-  ['access', 'Access', ({ name }) => <Acls topic={name} />],
-  ['why', 'Why', ({ name }) => <WhyTab topic={name} />],
+  ['replicas', 'Replicas', Replicas, ({ name }) => <Replicas topic={name} />],
+  ['traffic', 'Traffic', ClientRates, topic => <Traffic topic={topic} />],
+  ['groups', 'Groups', GroupList, ({ name }) => <GroupList topic={name} />],
+  ['producers', 'Producers', Producers, ({ name }) => <Producers topic={name} />],
+  ['schemas', 'Schemas', SubjectList, ({ name }) => <SubjectList topic={name} />],
+  ['settings', 'Settings', Settings, ({ name }) => <Settings of="topic" name={name} />],
+  ['access', 'Access', Acls, ({ name }) => <Acls topic={name} />],
+  ['why', 'Why', WhyTab, ({ name }) => <WhyTab topic={name} />],
 ]
 
 interface TopicAction {
@@ -206,8 +210,10 @@ export function Topic({
 }): VNode {
   const query = useApi('topic', { topic: name })
   const { data } = query
-  const render =
-    tabs.find(([id]) => id === tab)?.[2] ?? (() => <Empty title={`Unknown tab "${tab}"`} />)
+  const [, , code, render = () => <Empty title={`Unknown tab "${tab}"`} />] =
+    tabs.find(([id]) => id === tab) ?? []
+  // The tab is rendered only once the topic has arrived.
+  useEffect(() => code?.preload(), [code])
   return (
     <>
       <Title

@@ -70,9 +70,9 @@ const general: readonly Column<TopicRow>[] = [
 const traffic: readonly Column<TopicRow>[] = [
   {
     title: 'Traffic, last 15 min',
-    cell: ({ curve: recordRates, state }) => (
+    cell: ({ curve: recordRates, rates, state }) => (
       <Sparkline
-        values={recordRates.length > 1 ? recordRates : [0, 0]}
+        values={recordRates.length > 1 ? recordRates : rates.records === null ? [] : [0, 0]}
         tone={recordRates.length > 1 ? (state.tone === 'bad' ? 'bad' : 'good') : 'plain'}
       />
     ),

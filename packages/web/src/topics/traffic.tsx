@@ -29,6 +29,16 @@ export function Charts({ rates, curves, curvesFromMs, sampledMs }: TrafficProps)
       </Card>
     )
   }
+  if (drawn.every(([key]) => curves[key].every(point => point === null))) {
+    return (
+      <Card>
+        <Empty title="No traffic history is kept for this topic">
+          The console already keeps it for as many topics as its memory allows. A higher
+          memory.limit.bytes allows up to 2,000.
+        </Empty>
+      </Card>
+    )
+  }
   return (
     <div class="thirds">
       {drawn.map(([key, title, format]) => (

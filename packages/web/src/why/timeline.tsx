@@ -6,7 +6,7 @@ import type { TimelineLane, TimelineMarker, TimelineSpan } from '@trimaran/diagn
 import type { VNode } from 'preact'
 import type { ResponseOf } from '../api.ts'
 import { formatTime, formatDate, formatRate } from '../format.ts'
-import { classes, linePath, useWidth, escapeInvisible } from '../kit/index.ts'
+import { classes, linePath, type Samples, useWidth, escapeInvisible } from '../kit/index.ts'
 import { characterPx, placeLabels, computeTicks } from './axis.ts'
 
 type Why = ResponseOf<'why'>
@@ -200,8 +200,9 @@ function Writes({
   readonly scale: Scale
 }): VNode {
   const x = timeToX(writes.fromMs)
-  const values = writes.points.map(value => value ?? 0)
-  const line = linePath(values, width - x, writesPx - 8)
+  const pathOf = (values: Samples): string => linePath(values, width - x, writesPx - 8)
+  // The line has a gap where the rate is unknown, but the area below it must be one closed shape.
+  const outline = pathOf(writes.points.map(value => value ?? 0))
   const rejections = lanes
     .flatMap(({ key, spans }) => (key === 'inSync' || key === 'leaders' ? spans : []))
     .filter(({ severity }) => severity === 'bad')
@@ -209,10 +210,10 @@ function Writes({
   return (
     <>
       <path class="grid" d={`M0 ${writesPx}H${width}`} />
-      {values.length > 1 && (
+      {writes.points.length > 1 && (
         <g transform={`translate(${x} 8)`}>
-          <path class="pale" d={`${line}V${writesPx - 8}H0Z`} />
-          <path class="curve" d={line} />
+          <path class="pale" d={`${outline}V${writesPx - 8}H0Z`} />
+          <path class="curve" d={pathOf(writes.points)} />
         </g>
       )}
       {rejections.map(({ time, endMs }) => (
@@ -225,7 +226,8 @@ function Writes({
         />
       ))}
       <text class={classes(x > 8 && 'halo')} x="8" y={writesPx - 9}>
-        {formatRate(writes.perSecond)} records/s{since}
+        {formatRate(writes.perSecond)} records/s
+        {writes.isHistoryDropped ? ', too many topics for a chart' : since}
       </text>
     </>
   )

@@ -71,6 +71,7 @@ const Incidents = ({ why }: { readonly why: WhyResponse }): VNode => (
       rowKey={({ id }) => id}
       selectedKey={why.incident?.id}
       onSelect={({ mainId }) => setQuery({ event: mainId })}
+      detailsSelector=".incidents"
       columns={[
         {
           title: 'Started',
@@ -200,7 +201,8 @@ export function WhyTab(about: WhyFilter): VNode {
     <>
       <div class="row">
         <span class="soft">
-          {response.data &&
+          {response.data !== undefined &&
+            response.data.tellers.length > 0 &&
             `${pluralize(response.data.incidentCount, 'incident')}, each with its causes`}
         </span>
         <div class="row end">{controls}</div>
