@@ -3,6 +3,7 @@ import { readPartitions } from '@trimaran/admin/balance/layout'
 import { cancelMoves } from '@trimaran/admin/balance/plan-executor'
 import { listReassignments } from '@trimaran/admin/reassignments'
 import { findTransaction } from '@trimaran/admin/transactions'
+import { deleteTopic } from '../../../packages/console/src/topics/actions.ts'
 import { begin } from '@trimaran/test-support/testkit/transactions'
 import { describe, expect, test } from 'vitest'
 import { commandFor } from '@trimaran/test-support/cli/in-process-cli'
@@ -71,6 +72,16 @@ describe('an action', { timeout: 30_000 }, () => {
     expect(await deleteSecond()).toEqual(applied)
   })
 
+  test('spares a topic that is recreated between the last check and the deletion', async () => {
+    await cluster.createTopic({ name: 'notes' })
+    const input = { topic: 'notes' }
+    const preview = await api.preview('delete-topic', input)
+    await cluster.deleteTopic('notes')
+    await cluster.createTopic({ name: 'notes' })
+    await expect(deleteTopic.run({ client }, input, preview)).rejects.toThrow('UNKNOWN_TOPIC_ID')
+    expect(await client.topic('notes')).toMatchObject({ name: 'notes' })
+  })
+
   test('deletes records before a future time while more arrive', async () => {
     await cluster.createTopic({ name: 'clicks' })
     await fill(client, 'clicks')
@@ -122,6 +133,21 @@ describe('an action', { timeout: 30_000 }, () => {
     await fill(client, 'orders')
     expect(await skip()).toEqual(applied)
     expect(cluster.lagOf('billing')).toBe(0)
+  })
+
+  test('copies only the previewed record, and not another of the same size', async () => {
+    const create = async (text: string) => {
+      await cluster.createTopic({ name: 'source', partitions: 1 })
+      expect(await api.run('produce', { topic: 'source', value: { text } })).toMatchObject(applied)
+    }
+    await cluster.createTopic({ name: 'copies', partitions: 1 })
+    await create('one')
+    const input = { topic: 'copies', from: { topic: 'source', partition: 0, offset: 0 } }
+    const copyFirst = await openDialog('produce-again', input)
+    await cluster.deleteTopic('source')
+    await create('two')
+    expect(await copyFirst()).toEqual(outdated('The record or its destination'))
+    expect(await (await openDialog('produce-again', input))()).toMatchObject({ offset: 0 })
   })
 
   test('without a declared basis is rejected if the text of its preview has changed', async () => {
@@ -217,6 +243,15 @@ describe('during a reassignment', { timeout: 30_000 }, () => {
   })
 })
 
+test('deleting records warns of a time in the future', async () => {
+  await cluster.createTopic({ name: 'dated', partitions: 1 })
+  await fill(client, 'dated')
+  const warnings = async (beforeMs: number) =>
+    (await api.preview('delete-records', { topic: 'dated', beforeMs })).warnings.join(' ')
+  expect(await warnings(Date.now() + 86_400_000)).toContain('This time is in the future')
+  expect(await warnings(Date.now())).not.toContain('future')
+})
+
 describe('a change of settings', { timeout: 30_000 }, () => {
   const ofNode = (name: string, settings: object) => ({ of: 'node', name, settings })
   const previewAll = (settings: object) =>
@@ -238,6 +273,30 @@ describe('a change of settings', { timeout: 30_000 }, () => {
         warnings: [],
       })
     expect(await keep()).toEqual(outdated('The current value'))
+  })
+
+  test.for([
+    ['default', 'max.connections', ' now'],
+    ['2', 'max.connections.per.ip', ' from one address'],
+    ['default', 'listener.name.plaintext.max.connections', ' on that listener'],
+  ])('warns that node %s with a low %s locks clients out', async ([name, key, scope]) => {
+    const warningsOf = async (limit: number) =>
+      (await api.preview('change-settings', ofNode(name, { [key]: String(limit) }))).warnings
+    // An idle node would have room for a client, so only its open connections cause the warning.
+    const lockout = `^Node \\d has [1-9]\\d* connections?${scope}.* locked out, .* this console\\.$`
+    expect(await warningsOf(3)).toEqual([expect.stringMatching(lockout)])
+    expect(await warningsOf(1000)).toEqual([])
+  })
+
+  test('does not warn of a cluster-wide connection limit that every node overrides', async () => {
+    const key = 'max.connections.per.ip'
+    const onEveryNode = async (flag: string) => {
+      for (const id of [1, 2, 3]) await trimaran(`configs alter broker ${id} ${flag}`)
+    }
+    await onEveryNode(`--set ${key}=5000`)
+    const { warnings } = await previewAll({ [key]: '3' })
+    await onEveryNode(`--delete ${key}`)
+    expect(warnings).toEqual([expect.stringContaining('a per-node value overrides')])
   })
 
   test.for(['retention.ms', 'log.retension.ms'])('rejects the broker key %s', async key => {
@@ -291,7 +350,24 @@ describe('a change of settings', { timeout: 30_000 }, () => {
   test.for(['3', '5'])('warns of a cluster-wide min.insync.replicas of %s', async value => {
     expect((await previewAll({ 'min.insync.replicas': value })).warnings).toEqual([
       expect.stringContaining('writes with acks=all fail whenever one of them is down'),
+      expect.stringContaining('That default cannot be restored'),
     ])
+  })
+
+  test('names every replication factor that a min.insync.replicas affects', async () => {
+    await cluster.createTopic({ name: 'pair', replicationFactor: 2 })
+    await expect
+      .poll(async () => (await previewAll({ 'min.insync.replicas': '3' })).warnings[0])
+      .toContain('With 3 or fewer replicas')
+  })
+
+  test('is recorded as a change from the default, not from the stored 1', async () => {
+    await trimaran('configs alter broker default --set min.insync.replicas=1')
+    await expect
+      .poll(
+        async () => (await api.request('events?kind=config.changed')).events.at(-1).facts.changes,
+      )
+      .toMatchObject([{ key: 'min.insync.replicas', from: null, to: '1' }])
   })
 })
 

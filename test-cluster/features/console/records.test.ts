@@ -209,6 +209,19 @@ test(
   },
 )
 
+test('partitions that share a fetch are merged by time, even if one has a large batch', async () => {
+  await cluster.createTopic({ name: 'wide', partitions: 70, replicationFactor: 1 })
+  const partitions = Array.from({ length: 70 }, (_, at) => at)
+  for (const at of partitions) {
+    const value = Buffer.from(String(at).padEnd(at % 30 === 29 ? 300_000 : 10))
+    await store('wide', at, encodeBatch({ records: [{ value, timestampMs: startMs + at }] }))
+  }
+  const { rows } = await read('records', { topic: 'wide' })
+  expect(rows.map(row => [row.partition, Number(row.value.text)])).toEqual(
+    partitions.map(at => [at, at]).toReversed(),
+  )
+})
+
 /** Collects the lines of a stream until the end of the test. */
 async function following(input: object) {
   const stop = new AbortController()

@@ -18,6 +18,8 @@ export interface Stage extends AsyncDisposable {
 export async function setStage(): Promise<Stage> {
   await using stack = new AsyncDisposableStack()
   const cluster = stack.use(await startCluster({ nodes: 3, console: true, registry: true }))
+  // The default is too short for the writes of the sample on a busy machine.
+  cluster.waitMs = 20_000
   const browser = stack.use(await launch())
   await fillWithSample(cluster)
   await registerSampleSchemas(cluster.registryUrl)

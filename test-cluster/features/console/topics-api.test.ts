@@ -292,6 +292,14 @@ test('a node that is down is reported, with its replica lag and pending deletion
   expect(partitions).toMatchObject([
     { what: `Leader moved from node ${victim}`, because: `because node ${victim} was fenced` },
   ])
+  const startsDegraded = expect.stringContaining(`under-replicated, because node ${victim} is`)
+  const warningsOf = async (name: string, input: object) =>
+    (await api.preview(name, input)).warnings
+  expect(await warningsOf('create-topic', { topic: 'new' })).toEqual([startsDegraded])
+  expect(await warningsOf('create-topic', { topic: 'new', replicationFactor: 2 })).toEqual([])
+  expect(await warningsOf('add-partitions', { topics: ['doomed'], partitions: 9 })).toContainEqual(
+    startsDegraded,
+  )
   await api.run('delete-topic', { topic: 'doomed' }, 'doomed')
   await expect
     .poll(async () => (await api.request('topics')).deletions, waitOptions)

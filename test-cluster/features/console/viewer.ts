@@ -10,10 +10,10 @@ import { type Browser, chromium, type Page } from 'playwright-core'
 const quiet =
   '--disable-gpu --disable-quic --no-first-run --disable-background-networking --disable-component-update --disable-sync'
 
-export const launch = (): Promise<Browser> =>
+export const launch = (...flags: string[]): Promise<Browser> =>
   chromium.launch({
     executablePath: execFileSync('sh', ['-c', 'command -v chromium'], { encoding: 'utf8' }).trim(),
-    args: quiet.split(' '),
+    args: [...quiet.split(' '), ...flags],
   })
 
 export const looks = {
@@ -141,7 +141,7 @@ export class Viewer {
       await this.wear(look)
       await this.shoot(name, look)
       // The builder evaluates axe's megabyte of source twice per analysis, unless it gets another.
-      const isAxeLoaded = await this.page.evaluate('"axe" in window')
+      const isAxeLoaded = await this.page.evaluate<boolean>('"axe" in window')
       const axe = new AxeBuilder({ page: this.page, ...(isAxeLoaded && { axeSource: ';' }) })
         .setLegacyMode()
         .options({ resultTypes: ['violations'] })

@@ -1,8 +1,6 @@
 import { expect, test } from 'vitest'
-import { installed } from '../../support/run.ts'
 import { setStage, type Stage } from './stage.ts'
-
-const hasChromium = installed('chromium', ['--version'], 'apt-get install chromium brings it')
+import { hasChromium } from './support/browser-test.ts'
 
 let stage: Promise<Stage> | undefined
 

@@ -1,57 +1,66 @@
-import { until } from '@trimaran/local-cluster/processes/wait-until'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { allocatePorts } from '@trimaran/test-support/ports'
-import { startLab } from '../support/lab.ts'
+import { operateLab, startLab } from '../support/lab.ts'
 
 let lab
-let token
-
-async function call(path, body) {
-  const response = await fetch(new URL(`/api/v1/${path}`, lab.link), {
-    ...(body !== undefined && { method: 'POST', body: JSON.stringify(body) }),
-    headers: {
-      'content-type': 'application/json',
-      ...(token && { authorization: `Bearer ${token}` }),
-    },
-  })
-  return response.json()
-}
-
-async function press(name, input = {}) {
-  expect(await call(`actions/lab-${name}`, { input })).not.toHaveProperty('error')
-  const idle = async () => call('lab').then(state => state.busyWith === null && state)
-  const state = await until('the lab is done', idle, 200_000, 100)
-  expect(state.failure).toBeNull()
-  return state
-}
+let call
+let press
 
 beforeAll(async () => {
   lab = await startLab(await allocatePorts())
-  token = (await call('login', { code: new URL(lab.link).hash.replace('#code=', '') })).token
+  ;({ call, press } = await operateLab(lab.link))
 }, 120_000)
 afterAll(() => lab[Symbol.asyncDispose]())
 
+/**
+ * The time spent on each step, in seconds. 35 s includes an automatic preferred election, and 70 s
+ * exceeds the lab's timeout for a step.
+ */
+const readingTimes = {
+  1: [8, 8],
+  2: [8, 8, 8],
+  3: [35, 8],
+  4: [8, 8, 35],
+  5: [8, 8, 70, 8],
+  6: [8, 8, 70, 8],
+}
+
+// The lessons that lose records come first, because their incidents outrank all later ones.
 test.for([
-  [1, 'Leader failover', false, 'partition.leader'],
-  [2, 'Too few in-sync replicas', false, 'writes.refused'],
-  [3, 'Two leaders', false, 'log.truncated'],
-  [4, 'No quorum', false, 'quorum.lost'],
-  [5, 'Data loss with acks=1', true, 'log.truncated'],
   [6, 'Unclean leader election', true, 'records.lost'],
+  [3, 'Two leaders', false, 'log.truncated'],
+  [5, 'Data loss with acks=1', true, 'log.truncated'],
+  [1, 'Leader failover', false, 'partition.leader'],
+  [4, 'No quorum', false, 'quorum.lost'],
+  [2, 'Too few in-sync replicas', false, 'writes.refused'],
 ])(
-  'lesson %i, %s, demonstrates what it describes',
-  { timeout: 240_000 },
+  'lesson %i, %s, demonstrates what it describes at reading pace',
+  { timeout: 300_000 },
   async ([number, title, loses, kind]) => {
-    const sinceMs = Date.now()
     let state = await press('lesson', { number })
+    const sinceMs = Date.now()
     const before = state.tally
     expect(state.lesson.title).toBe(title)
-    while (state.lesson.button !== null) state = await press('step')
+    for (const seconds of readingTimes[number]) {
+      await sleep(seconds * 1000)
+      state = await press('step')
+      expect(state.interruption).toBeNull()
+    }
+    expect(state.lesson).toMatchObject({ button: null, step: state.lesson.steps })
     const lost = state.tally.lost - before.lost
     expect(lost > 0).toBe(loses)
     expect(state.lesson.text).toContain(`In this lesson ${loses ? lost : 'none'} of`)
     expect(state.nodes.flatMap(({ faults }) => faults)).toEqual([])
-    expect(JSON.stringify(await call(`events?sinceMs=${sinceMs}`))).toContain(`"${kind}"`)
+    // This is what "See what happened" opens. The screen polls too.
+    const loadIncident = async () => (await call(`why?event=${state.lesson.eventId}`)).incident
+    expect((await loadIncident()).startMs).toBeGreaterThan(sinceMs)
+    await expect
+      .poll(async () => (await loadIncident()).steps.map(({ event }) => event.kind), {
+        timeout: 10_000,
+        interval: 500,
+      })
+      .toContain(kind)
   },
 )
 

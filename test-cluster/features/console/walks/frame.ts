@@ -1,5 +1,6 @@
 import { expect } from 'vitest'
 import { hostileText } from '../sample.ts'
+import { Viewer } from '../viewer.ts'
 import { walk } from '../walk.ts'
 
 walk('an unknown URL shows a not-found page', async ({ viewer }) => {
@@ -23,5 +24,28 @@ walk(
     await page.getByRole('combobox').fill('PAYM')
     await page.keyboard.press('Enter')
     await page.waitForURL(url => url.hash === '#/topics/payments')
+  },
+)
+
+walk(
+  'the code of a screen does not wait for the session, nor that of a tab for its topic',
+  async ({ browser, cluster }) => {
+    await using viewer = await Viewer.at(browser, cluster.consoleLink(1))
+    const { page } = viewer
+    await viewer.open('#/topics/payments/groups')
+    for (const [held, script] of [
+      [/api\/v1\/session$/, /assets\/topic-.*\.js$/],
+      [/api\/v1\/topic\?/, /assets\/groups-.*\.js$/],
+    ]) {
+      // This handler leaves the request unanswered.
+      await page.route(held, () => {})
+      await page.reload()
+      await expect
+        .poll(() => page.evaluate('performance.getEntries().map(each => each.name)'), {
+          timeout: 20_000,
+        })
+        .toContainEqual(expect.stringMatching(script))
+      await page.unroute(held)
+    }
   },
 )

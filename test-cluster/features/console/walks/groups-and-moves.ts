@@ -69,6 +69,12 @@ walk('a partition is reassigned, at first with a throttle', async ({ cluster, vi
   await viewer.confirm()
   await viewer.sees(`Replicating to node ${target}`)
   expect(await viewer.faults('moves')).toEqual([])
+  await viewer.click('Cancel…')
+  expect(await page.locator('dialog .foot button').allInnerTexts()).toEqual([
+    'Close',
+    'Cancel reassignment',
+  ])
+  await viewer.click('Close')
   await viewer.click('Throttle…')
   await page.getByLabel('MB/s per node').fill('')
   await viewer.sees('--unthrottle')
@@ -140,6 +146,11 @@ walk('a hanging transaction is aborted, and a user gets ACLs and a quota', async
   await viewer.confirm()
   await viewer.sees('Unlikely to match: the name ends with a space')
   expect(await viewer.faults('acls')).toEqual([])
+  // On a phone, a button that stayed in view would cover whether the ACL allows or denies.
+  await viewer.wear('phone')
+  const buttonCell = page.getByRole('row', { name: /Unlikely to match/ }).locator('td:last-child')
+  expect((await buttonCell.boundingBox())?.x).toBeGreaterThan(350)
+  await viewer.wear('light')
   await page
     .getByRole('row', { name: /Unlikely to match/ })
     .getByRole('button')
