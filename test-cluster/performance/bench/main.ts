@@ -127,6 +127,10 @@ async function main(args: string[]): Promise<void> {
     process.exitCode = await (await import('./bulk/main.ts')).runBulk(args)
     return
   }
+  if (args.includes('--console')) {
+    process.exitCode = await (await import('./console/main.ts')).runConsole(args)
+    return
+  }
   if (args.includes('--stalls')) {
     process.exitCode = await (await import('./stalls/main.ts')).runStalls(args)
     return

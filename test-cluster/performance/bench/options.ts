@@ -43,6 +43,7 @@ export const usage = `Builds the package and benchmarks it over the Kafka protoc
   --per-core           Run the per-core loads with other settings; see --per-core --help.
   --tiering            Run the benchmark of tiered storage instead; see --tiering --help.
   --bulk               Measure the CPU time of bulk commands instead; see --bulk --help.
+  --console            Measure the web console's screens instead; see --console --help.
   --stalls             Measure the event loop stalls of large jobs instead; see --stalls --help.
   --ratios             Run the scalability benchmark instead; see --ratios --help.
 
