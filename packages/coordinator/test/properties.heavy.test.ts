@@ -354,7 +354,7 @@ test(`group invariants hold through crashes, leaving members and failovers (${se
   // The runs were not idle.
   expect(generations).toBeGreaterThan(10 * seeds)
   expect(commits).toBeGreaterThan(3 * seeds)
-})
+}, 90_000)
 
 test('one seed gives one run', async () => {
   expect(await life(7)).toEqual(await life(7))

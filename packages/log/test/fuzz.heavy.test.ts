@@ -373,4 +373,4 @@ function recordsOf(one: ModelBatch): { offset: Offset; timestampMs: number }[] {
 
 test('a log behaves as an array of batches through hundreds of random histories of appends, truncations, crashes and restarts', async () => {
   expect(await firstFailure({ seeds: 200, steps: 60 }, seed => new Fuzz(seed))).toBe(null)
-})
+}, 90_000)

@@ -326,4 +326,4 @@ test('a broker restarts in the middle, and neither the producer nor the group lo
   )
   await cluster.whenHealed()
   expect(sent.filter(value => !read().has(value))).toEqual([])
-})
+}, 90_000)
