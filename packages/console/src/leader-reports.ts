@@ -46,11 +46,19 @@ export class LeaderWatch {
 
   /** Returns the names of the topics that are known to have only `reporting` nodes as leaders. */
   reportedTopics(reporting: ReadonlySet<NodeId>): ReadonlySet<string> {
-    const ageMs = Date.now() - (this.#last?.receivedMs ?? -Infinity)
-    if (ageMs > metadataAgeMaxMs) this.#last = null
-    if (ageMs >= seriesStepMs && !this.#isPending) void this.#refresh()
+    this.dropIfOutdated()
+    if (this.#ageMs >= seriesStepMs && !this.#isPending) void this.#refresh()
     const reported = this.#last?.topics.filter(topic => haveLeadersReported(topic, reporting))
     return new Set(reported?.map(({ name }) => name ?? ''))
+  }
+
+  /** The listing has every partition of the cluster, so it must not outlast the outage. */
+  dropIfOutdated(): void {
+    if (this.#ageMs > metadataAgeMaxMs) this.#last = null
+  }
+
+  get #ageMs(): number {
+    return Date.now() - (this.#last?.receivedMs ?? -Infinity)
   }
 
   async #refresh(): Promise<void> {

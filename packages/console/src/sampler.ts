@@ -295,6 +295,7 @@ export class Sampler {
         for (const series of Object.values(history)) series.advanceTo(timeMs)
     // Until a node is fenced, it may lead partitions.
     const isComplete = brokers.every(({ nodeId, isFenced }) => isFenced || answers.has(nodeId))
+    if (isComplete) this.#leaders.dropIfOutdated()
     const reported = isComplete ? null : this.#leaders.reportedTopics(new Set(answers.keys()))
     const lost = topicsWithLostTraffic(nodes.values(), timeMs)
     const byTopic = new Map<string, Rates[]>()

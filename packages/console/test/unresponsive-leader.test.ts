@@ -1,9 +1,12 @@
+import { setImmediate } from 'node:timers/promises'
 import { ConnectionError } from '@trimaran/client'
 import { expect, onTestFinished, test, vi } from 'vitest'
+import { collectGarbage } from '../../runtime/src/heap-memory.ts'
 import { AuthorizedView } from '../src/authorized-view.ts'
 import { rateSpanMs } from '../src/rates.ts'
 import { createSampler, sampleAgeMaxMs } from '../src/sampler.ts'
 import { seriesStepMs } from '../src/time-series.ts'
+import { buildMeterRows } from '../src/traffic.ts'
 
 const brokers = [1, 2].map(nodeId => ({ nodeId, host: `node${nodeId}`, port: 9092 }))
 const topics = Object.entries({ local: [1], idle: [1], spread: [1, 2] }).map(([name, leaders]) => ({
@@ -19,12 +22,14 @@ const topics = Object.entries({ local: [1], idle: [1], spread: [1, 2] }).map(([n
 }))
 
 const [local, idle, spread] = topics
+const none = { count: 0, rates: [] }
 const endMs = 6 * seriesStepMs
 
 /** Samples a cluster in which each leader gets ten records per second, and node 2 has an outage. */
 async function sampleOutage({
   fromMs = 2 * seriesStepMs,
   toMs = Infinity,
+  untilMs = endMs,
   listTopics = async (): Promise<object> => ({ topics }),
 }) {
   vi.useFakeTimers({ toFake: ['Date'], now: 0 })
@@ -42,7 +47,8 @@ async function sampleOutage({
       const activeMs = name === 'idle' ? Math.min(Date.now(), Math.max(0, fromMs)) : Date.now()
       const isLeader = partitions.some(({ leaderId }) => leaderId === nodeId)
       const meter = { count: isLeader ? activeMs / 100 : 0, rates: [] }
-      const traffic = { messagesIn: meter, bytesIn: meter, bytesOut: meter }
+      const errors = { bytesRejected: none, failedProduceRequests: none, failedFetchRequests: none }
+      const traffic = { messagesIn: meter, bytesIn: meter, bytesOut: meter, ...errors }
       return { name, topicId, traffic, underMinIsr: [], addingReplicas: [] }
     }),
   })
@@ -61,7 +67,7 @@ async function sampleOutage({
   }
   const sampler = createSampler({ client, signal: stopped.signal })
   let sample = await sampler.latest()
-  while (Date.now() < endMs) {
+  while (Date.now() < untilMs) {
     vi.setSystemTime(Date.now() + sampleAgeMaxMs)
     sample = await sampler.latest()
   }
@@ -88,6 +94,16 @@ test('only the topics of an unresponsive leader have unknown rates, and a gap', 
   expect(view.totalRecordSeries(topics, endMs).at(-1)).toBeNull()
   // The preview of a deletion must still warn about them.
   expect(topics.map(topic => view.statsOf(topic).hasWrites)).toEqual([true, false, true])
+})
+
+test('the average rates and totals of a topic with an unresponsive leader are unknown', async () => {
+  const { view } = await sampleOutage({})
+  const [known, unknown] = [local, spread].map(topic => {
+    const { traffic, isTrafficKnown } = view.statsOf(topic)
+    return buildMeterRows(traffic, isTrafficKnown)
+  })
+  expect(known[0]).toMatchObject({ name: 'messagesIn', count: endMs / 100 })
+  expect(new Set(unknown.flatMap(({ count, rates }) => [count, ...rates]))).toEqual(new Set([null]))
 })
 
 test('a total has a gap if the console starts during the outage of a leader', async () => {
@@ -127,4 +143,23 @@ test.for([
   ['hangs', () => new Promise(() => {})],
 ])('every chart has a gap if the request for the leaders %s', async ([, listTopics]) => {
   expect((await sampleOutage({ listTopics })).after).toEqual([null, null, null])
+})
+
+test('the listing of all partitions is released after the outage', async () => {
+  const listings: WeakRef<object>[] = []
+  const listTopics = async () => {
+    const listing = [...topics]
+    listings.push(new WeakRef(listing))
+    return { topics: listing }
+  }
+  const { view } = await sampleOutage({ toMs: endMs, untilMs: 2 * endMs, listTopics })
+  const retainedCount = async () => {
+    await setImmediate()
+    await collectGarbage('regular')
+    return listings.filter(each => each.deref() !== undefined).length
+  }
+  expect(listings).not.toEqual([])
+  await expect.poll(retainedCount, { timeout: 5000 }).toBe(0)
+  // The sampler is still in use.
+  expect(view.statsOf(spread).rates.records).toBe(20)
 })
