@@ -116,6 +116,8 @@ export default defineConfig({
     hookTimeout: 60_000,
     // A busy machine can exceed the default of one second.
     expect: { poll: { timeout: 20_000 } },
+    // The summary of a run repeats only the message of a failure, so it must include the values.
+    chaiConfig: { truncateThreshold: 1000 },
     // Most integration tests are slow, and listing them would push the results off the screen.
     slowTestThreshold: 600_000,
     // Cluster tests start their own processes, so use only half of the cores of a larger machine.
