@@ -52,7 +52,7 @@ export class LeaderWatch {
     return new Set(reported?.map(({ name }) => name ?? ''))
   }
 
-  /** The listing has every partition of the cluster, so it must not outlast the outage. */
+  /** The listing has every partition of the cluster, so it is released once it is too old. */
   dropIfOutdated(): void {
     if (this.#ageMs > metadataAgeMaxMs) this.#last = null
   }
