@@ -301,10 +301,6 @@ const situations = {
       'a disk that has recovered': after(slow, then('disk.recovered', 2, { slowMs: second })),
       'a slow disk before a restart': after(slow, restart()),
       'a moment of heavy writeback': withNode({ diskWaitMs: 2 * second }),
-      'a paused node of an earlier release': after(
-        happened('node.paused', 2, {}, { cost: { pauseMs: 5 * second } }),
-        slow,
-      ),
     },
   },
   // server/test/journal.ci.test.ts

@@ -75,14 +75,6 @@ describe('the event history', () => {
     ])
   })
 
-  test('a write delayed by a process pause is not reported as a slow disk', () => {
-    const emit = journal()
-    const slow = waitMs => emit(2, 20 * second, 'disk.slow', 2, { waitMs })
-    const pause = emit(2, 20 * second, 'node.paused', 2, {}, { cost: { pauseMs: 9 * second } })
-    expect(titles([pause, slow(9800)])).toEqual(['Node 2 was paused for 9 s'])
-    expect(titles([pause, slow(15_000)])).toContain('The disk of node 2 is slow')
-  })
-
   test('an incident lasts until the last replica is back, and the next absence is a new one', () => {
     const emit = journal()
     const events = fencing(emit, 2, 0, { about: of('orders', 0, 1) })

@@ -110,18 +110,6 @@ export function detectNodeOutages(
       downtimesMs.set(unfencing.id, Math.max(0, unfencing.time - outage.time))
     return outage
   })
-  const pauses = Map.groupBy(
-    outages.filter(({ facts }) => facts.how === 'paused'),
-    affectedNodeOf,
-  )
-  const alarms = new Map<EventId | null, EventId>()
-  for (const event of events) {
-    const pause = pauses.get(affectedNodeOf(event))?.findLast(each => isFalseAlarm(event, each))?.id
-    const id = event.kind === 'disk.recovered' ? alarms.get(event.cause) : pause
-    if (id === undefined) continue
-    alarms.set(event.id, id)
-    replacedBy.set(event.id, id)
-  }
   return { outages, replacedBy, outageByEvent, downtimesMs }
 }
 
@@ -142,23 +130,6 @@ function findStall(
       ),
     )
     .sort((a, b) => b.facts.durationMs - a.facts.durationMs)[0]
-}
-
-/**
- * How long after a pause a slow-disk report may be a false alarm. A node keeps reporting a slow
- * write for ten seconds.
- */
-const alarmWithinMs = 10_000 + slackMs
-
-/**
- * True for a slow-disk report that a process pause explains: a write that was in flight when the
- * process paused appears to have taken the whole pause.
- */
-function isFalseAlarm(event: ClusterEvent, { time, facts, cost }: NodeOutage): boolean {
-  if (event.kind !== 'disk.slow' && event.kind !== 'disk.reported') return false
-  const { waitMs } = event.facts
-  const isDuringPause = event.time >= time && event.time < (facts.backTime ?? 0) + alarmWithinMs
-  return isDuringPause && waitMs !== null && waitMs < (cost.pauseMs ?? 0) + slackMs
 }
 
 /** Fencings and elections have effects of their own, so they remain separate events. */
