@@ -259,7 +259,7 @@ test('a deletion passes through its states and ends', () => {
 })
 
 test('removing a topic takes linear time in its partitions', () => {
-  const timeOf = (count: number): number => {
+  const cpuTimeOf = (count: number): number => {
     const records: MetadataRecord[] = [{ kind: 'topic', topicId: topicId(1), name: 'large' }]
     for (let number = 0; number < count; number++) records.push(partition(topicId(1), number))
     const large = replayed(imageOf([...threeBrokers]), records).apply(11)
@@ -269,15 +269,15 @@ test('removing a topic takes linear time in its partitions', () => {
       const of = { topicId: topicId(1), topicName: 'large', brokerId, partitions }
       removal.push({ kind: 'replicaDeletion', ...of, state: 'started' })
     }
-    const times = Array.from({ length: 3 }, () => {
-      const startMs = performance.now()
-      replayed(large, removal).apply(12)
-      return performance.now() - startMs
-    })
-    return Math.min(...times)
+    // Other tests do not add to CPU time, but it is counted in ticks, so one removal is too short.
+    const runs = 100_000 / count
+    const before = process.threadCpuUsage()
+    for (let run = 0; run < runs; run++) replayed(large, removal).apply(12)
+    const { user, system } = process.threadCpuUsage(before)
+    return (user + system) / runs
   }
-  timeOf(1_000)
-  expect(timeOf(20_000)).toBeLessThan(40 * timeOf(2_000))
+  cpuTimeOf(1_000)
+  expect(cpuTimeOf(20_000)).toBeLessThan(40 * cpuTimeOf(2_000))
 })
 
 test('the cost of replay and apply depends on the change, not on the size of the image', () => {
