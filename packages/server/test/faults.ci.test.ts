@@ -176,6 +176,8 @@ test('faults are injected over HTTP', async () => {
     expect(await post(`slow-disk?ms=${absurd}`)).toBe(400)
   }
   expect(await post('no-such-fault')).toBe(400)
+  for (const mistyped of ['slow-disk?msec=3000', 'full-disk?index=1', 'power-cut?ms=50'])
+    expect(await post(mistyped)).toBe(400)
   expect((await fetch(`${state.url}/full-disk`)).status).toBe(405)
   expect(state.deaths).toBe(0)
   expect(await post('power-cut')).toBe(200)

@@ -20,6 +20,12 @@ const delayMaxMs = 10_000
 const slowDefaultMs = 300
 const bytesPerMegabyte = 1024 * 1024
 const plainText = 'text/plain; charset=utf-8'
+const usage =
+  'use slow-disk?ms=300&mbPerSecond=30, full-disk, repaired-disk, failed-log-dir?index=1, failed-store, hung-store, flaky-store, repaired-store or power-cut'
+const parametersByFault = new Map([
+  ['slow-disk', ['ms', 'mbPerSecond']],
+  ['failed-log-dir', ['index']],
+])
 
 /**
  * Fault injection for a node under test: POST /faults/… on its http.listener, from localhost only.
@@ -94,6 +100,10 @@ export class FaultInjector {
 
   #inject(fault: string, parameters: URLSearchParams): string | null {
     const { logEvent } = this.#options
+    const accepted = parametersByFault.get(fault) ?? []
+    const unknown = parameters.keys().find(name => !accepted.includes(name))
+    if (unknown !== undefined)
+      return `${JSON.stringify(fault)} has no parameter ${JSON.stringify(unknown)}; ${usage}`
     switch (fault) {
       case 'slow-disk': {
         const rate = parameters.get('mbPerSecond')
@@ -138,7 +148,7 @@ export class FaultInjector {
       case 'power-cut':
         return this.#cutPower()
       default:
-        return 'unknown fault; use slow-disk?ms=300&mbPerSecond=30, full-disk, repaired-disk, failed-log-dir?index=1, failed-store, hung-store, flaky-store, repaired-store or power-cut'
+        return `unknown fault; ${usage}`
     }
   }
 
