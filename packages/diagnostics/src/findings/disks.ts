@@ -123,7 +123,7 @@ export const slowDisk: HealthRule = (cluster, remedies) => {
     label: 'Slow disk',
     sentence: diskStateText(disks, 'slow'),
     symptoms: diskSymptomEvents(cluster, 'diskSlow', disks),
-    note: 'It delays writes with acks=all on every partition where it hosts an in-sync replica.',
+    note: 'A slow disk delays writes with acks=all while its replicas are in the ISR, and can keep them from rejoining it.',
     remedies: disks.flatMap(disk => remedies.forSlowDisk(disk)),
   }
 }
