@@ -14,6 +14,22 @@ const read = (path: string): string =>
   readFileSync(new URL(`../../../${path}`, import.meta.url), 'utf8')
 const names = new Set<string>()
 let text = ''
+let url = ''
+
+async function scrape(): Promise<void> {
+  text = await (await fetch(url)).text()
+  for (const { samples } of readPrometheusText(text).values())
+    for (const { name } of samples) names.add(name)
+}
+
+/** The metrics are updated in time slices, so a scrape can see only a part of the first update. */
+async function expectServed(queried: readonly string[]): Promise<void> {
+  const missing = async () => {
+    await scrape()
+    return queried.filter(name => !names.has(name))
+  }
+  await expect.poll(missing, { interval: 200 }).toEqual([])
+}
 
 beforeAll(async () => {
   const { http, client } = await nodeWithOrders(directory, {
@@ -25,13 +41,12 @@ beforeAll(async () => {
   await client.request(apis.incrementalAlterConfigs, 1, { resources, validateOnly: false })
   await client.consume('orders', 0)
   await commit(client, 'orders')
+  url = `${http}/metrics`
   // Percentiles appear with the first regular update of the metrics.
   while (!/totaltimems\{request="Fetch",quantile="0.99"\} [\d.]+\n/.test(text)) {
     await sleep(200)
-    text = await (await fetch(`${http}/metrics`)).text()
+    await scrape()
   }
-  for (const { samples } of readPrometheusText(text).values())
-    for (const { name } of samples) names.add(name)
   client.close()
 }, 60_000)
 async function commit(client: KafkaClient, name: string): Promise<void> {
@@ -51,10 +66,10 @@ async function commit(client: KafkaClient, name: string): Promise<void> {
 
 afterAll(killNodes)
 
-test.each(served)('a node serves what dashboards query: $source', ({ names: queried }) => {
+test.each(served)('a node serves what dashboards query: $source', async ({ names: queried }) => {
   // A single node has no errors yet and waits for no replicas, so these two are missing.
   const rare = ['errorspersec', 'remotetimems'].map(name => `kafka_network_requestmetrics_${name}`)
-  expect(queried.filter(name => !names.has(name) && !rare.includes(name))).toEqual([])
+  await expectServed(queried.filter(name => !rare.includes(name)))
 })
 
 test('a series without a counterpart here is not served, and the manual gives the reason', () => {
@@ -80,7 +95,7 @@ test('panels find the labels by which they select', () => {
   expect(text).toMatch(/requestspersec\{request="FetchConsumer"\} [1-9]/)
 })
 
-test('every query of the dashboard in deploy/grafana uses a series that a node serves', () => {
+test('every query of the dashboard in deploy/grafana uses a series that a node serves', async () => {
   const board = JSON.parse(read('deploy/grafana/trimaran.json')) as {
     panels: { title: string; targets?: { expr: string }[] }[]
     templating: { list: { definition?: string }[] }
@@ -93,5 +108,5 @@ test('every query of the dashboard in deploy/grafana uses a series that a node s
     query => query.match(/\b(?:kafka|process|nodejs|trimaran)_\w+/g) ?? [],
   )
   expect(queried.length).toBeGreaterThan(25)
-  expect(queried.filter(name => !names.has(name))).toEqual([])
+  await expectServed(queried)
 })
