@@ -176,6 +176,10 @@ test('faults are injected over HTTP', async () => {
     expect(await post(`slow-disk?ms=${absurd}`)).toBe(400)
   }
   expect(await post('no-such-fault')).toBe(400)
+  const problemOf = async (fault: string) =>
+    (await fetch(`${state.url}/${fault}`, { method: 'POST' })).text()
+  expect(await problemOf('slowdisk?ms=300')).toMatch(/^unknown fault; use slow-disk/)
+  expect(await problemOf('slow-disk?msec=300')).toMatch(/^slow-disk has no parameter "msec"; use/)
   for (const mistyped of ['slow-disk?msec=3000', 'full-disk?index=1', 'power-cut?ms=50'])
     expect(await post(mistyped)).toBe(400)
   expect((await fetch(`${state.url}/full-disk`)).status).toBe(405)

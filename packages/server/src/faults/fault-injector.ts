@@ -22,10 +22,19 @@ const bytesPerMegabyte = 1024 * 1024
 const plainText = 'text/plain; charset=utf-8'
 const usage =
   'use slow-disk?ms=300&mbPerSecond=30, full-disk, repaired-disk, failed-log-dir?index=1, failed-store, hung-store, flaky-store, repaired-store or power-cut'
-const parametersByFault = new Map([
-  ['slow-disk', ['ms', 'mbPerSecond']],
-  ['failed-log-dir', ['index']],
-])
+const parametersByFault = {
+  'slow-disk': ['ms', 'mbPerSecond'],
+  'full-disk': [],
+  'repaired-disk': [],
+  'failed-log-dir': ['index'],
+  'failed-store': [],
+  'hung-store': [],
+  'flaky-store': [],
+  'repaired-store': [],
+  'power-cut': [],
+} as const
+const isFault = (name: string): name is keyof typeof parametersByFault =>
+  Object.hasOwn(parametersByFault, name)
 
 /**
  * Fault injection for a node under test: POST /faults/… on its http.listener, from localhost only.
@@ -100,10 +109,11 @@ export class FaultInjector {
 
   #inject(fault: string, parameters: URLSearchParams): string | null {
     const { logEvent } = this.#options
-    const accepted = parametersByFault.get(fault) ?? []
+    if (!isFault(fault)) return `unknown fault; ${usage}`
+    const accepted: readonly string[] = parametersByFault[fault]
     const unknown = parameters.keys().find(name => !accepted.includes(name))
     if (unknown !== undefined)
-      return `${JSON.stringify(fault)} has no parameter ${JSON.stringify(unknown)}; ${usage}`
+      return `${fault} has no parameter ${JSON.stringify(unknown)}; ${usage}`
     switch (fault) {
       case 'slow-disk': {
         const rate = parameters.get('mbPerSecond')
@@ -147,8 +157,6 @@ export class FaultInjector {
         return this.#setStoreFault(null)
       case 'power-cut':
         return this.#cutPower()
-      default:
-        return `unknown fault; ${usage}`
     }
   }
 
