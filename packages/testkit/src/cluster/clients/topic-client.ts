@@ -8,7 +8,6 @@ import {
   Producer,
   earliest,
   latest,
-  listOffsets,
   type ConsumedRecord,
   type Position,
 } from '@trimaran/client'
@@ -171,12 +170,13 @@ export class TopicClient {
     return positions
   }
 
-  #offsets(
+  async #offsets(
     topic: string,
     positions: readonly Position[],
     timestamp: number,
     readCommitted = true,
   ): Promise<Map<number, number>> {
+    const { listOffsets } = await import('@trimaran/client/offsets')
     const partitions = positions.map(({ partition }) => partition)
     return listOffsets(this.#client, topic, partitions, timestamp, readCommitted)
   }
