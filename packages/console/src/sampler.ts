@@ -41,7 +41,7 @@ const activeIntervalMs = 1000
 const activeWindowMs = 10_000
 /**
  * Requests reuse a sample up to this age. A hung node adds a second to every sampling round, and
- * this margin keeps requests from waiting for it.
+ * this margin keeps requests from waiting for it, unless the console itself has stalled.
  */
 export const sampleAgeMaxMs = 2500
 /**

@@ -10,6 +10,11 @@ import { timeoutError } from '../errors.ts'
 export const busyTimeoutMs = 30_000
 /** The first probe must leave most of the timeout for its own connection and response. */
 const probesPerTimeout = 4
+/**
+ * A timer that is late by this fraction of the timeout shows that this process has stalled. The
+ * broker may have stalled too, on the same machine, so the timeout restarts once.
+ */
+const stallFraction = 0.25
 
 export type WaitResult<T> =
   | { readonly kind: 'response'; readonly value: T }
@@ -18,7 +23,8 @@ export type WaitResult<T> =
 
 /**
  * A timeout does not cancel the request. With a `connection`, each successful probe restarts the
- * timeout, until `waitMsMax` has passed. The request itself needs a timeout of that length.
+ * timeout, until `waitMsMax` has passed. The request itself needs a timeout of that length. A stall
+ * of this process can add one more timeout, unless the broker is known to be busy.
  */
 export async function awaitResponse<T>(
   response: Promise<T>,
@@ -29,8 +35,16 @@ export async function awaitResponse<T>(
   const timeout = Promise.withResolvers<WaitResult<T>>()
   const startMs = performance.now()
   const expired = { kind: 'timeout' as const, waitedMs: timeoutMs, isBusy: false }
-  // If the event loop was blocked, the response may already be in the socket, so poll once more.
-  const timer = setTimeout(() => timeout.resolve(nextTurn(expired)), timeoutMs)
+  let hasStalled = false
+  const timer = setTimeout(() => {
+    const elapsedMs = Math.round(performance.now() - startMs)
+    const isLate = elapsedMs - expired.waitedMs > stallFraction * timeoutMs
+    // If the event loop was blocked, the response may already be in the socket, so poll once more.
+    if (!isLate || hasStalled || expired.isBusy) return timeout.resolve(nextTurn(expired))
+    hasStalled = true
+    expired.waitedMs = elapsedMs + timeoutMs
+    timer.refresh()
+  }, timeoutMs)
   let isWaiting = true
   const probe = async (): Promise<void> => {
     await (await connection)?.probe()
