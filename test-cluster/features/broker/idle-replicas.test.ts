@@ -4,7 +4,7 @@ import { promisify } from 'node:util'
 import { expect, test } from 'vitest'
 
 const script = join(import.meta.dirname, 'idle-replicas.ts')
-/** A replica uses 1,700 B, measured to within a few percent. */
+/** A replica uses 1,850 B, measured to within a few percent. */
 const bytesMax = 2_000
 /** V8 frees unused bytecode at unpredictable times, which changes the result by 500 B. */
 const flags = ['--expose-gc', '--no-flush-bytecode']

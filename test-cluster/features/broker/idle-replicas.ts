@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { getHeapSpaceStatistics } from 'node:v8'
 import { startCluster } from '@trimaran/testkit'
 
 const partitions = 10
@@ -17,6 +18,12 @@ const topics = 300
  */
 const samples = 3
 const sampleIntervalMs = 500
+
+/** Compiled code grows with the duration of the run, not with the number of replicas. */
+const compiledCodeBytes = (): number =>
+  getHeapSpaceStatistics()
+    .filter(space => /code|trusted/.test(space.space_name))
+    .reduce((total, space) => total + space.space_used_size, 0)
 
 const directory = mkdtempSync(join(tmpdir(), 'trimaran-idle-'))
 const cluster = await startCluster({ inMemory: false, directory, logLevel: 'silent' })
@@ -35,7 +42,7 @@ async function make(prefix: string, count: number): Promise<number> {
     await sleep(sampleIntervalMs)
     await globalThis.gc?.({ type: 'major', execution: 'async' })
     const { heapUsed, arrayBuffers } = process.memoryUsage()
-    smallest = Math.min(smallest, heapUsed + arrayBuffers)
+    smallest = Math.min(smallest, heapUsed + arrayBuffers - compiledCodeBytes())
   }
   return smallest
 }
