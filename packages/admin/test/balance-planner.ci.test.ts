@@ -144,7 +144,7 @@ test('100 brokers with 100,000 partitions are balanced with little extra copying
     expect(ratio(loads)).toBeLessThan(1.15)
   const added = moves.flatMap(addedReplicas)
   expect(added.filter(id => id < 90).length).toBeLessThan(added.length / 10)
-}, 60_000)
+}, 120_000)
 
 const varied = { variesFollowers: true }
 

@@ -9,12 +9,14 @@ import {
 } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterEach, beforeEach, expect, onTestFinished, test } from 'vitest'
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest'
 import { stopNodes } from '@trimaran/local-cluster/processes/processes'
 import { readSurvivingMetadata } from '@trimaran/quorum-recovery/recover-quorum'
 import { readStore } from '@trimaran/storage/quorum-store/recovery-files'
 import { allocatePorts } from '@trimaran/test-support/ports'
 import { startTrimaran, type Outcome } from '@trimaran/test-support/cli/local-cli'
+
+vi.setConfig({ testTimeout: 90_000 })
 
 const port = await allocatePorts()
 

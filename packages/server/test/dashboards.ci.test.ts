@@ -23,12 +23,9 @@ async function scrape(): Promise<void> {
 }
 
 /** The metrics are updated in time slices, so a scrape can see only a part of the first update. */
-async function expectServed(queried: readonly string[]): Promise<void> {
-  const missing = async () => {
-    await scrape()
-    return queried.filter(name => !names.has(name))
-  }
-  await expect.poll(missing, { interval: 200 }).toEqual([])
+async function missingOf(queried: readonly string[]): Promise<string[]> {
+  await scrape()
+  return queried.filter(name => !names.has(name))
 }
 
 beforeAll(async () => {
@@ -69,7 +66,7 @@ afterAll(killNodes)
 test.each(served)('a node serves what dashboards query: $source', async ({ names: queried }) => {
   // A single node has no errors yet and waits for no replicas, so these two are missing.
   const rare = ['errorspersec', 'remotetimems'].map(name => `kafka_network_requestmetrics_${name}`)
-  await expectServed(queried.filter(name => !rare.includes(name)))
+  await expect.poll(() => missingOf(queried.filter(name => !rare.includes(name)))).toEqual([])
 })
 
 test('a series without a counterpart here is not served, and the manual gives the reason', () => {
@@ -108,5 +105,5 @@ test('every query of the dashboard in deploy/grafana uses a series that a node s
     query => query.match(/\b(?:kafka|process|nodejs|trimaran)_\w+/g) ?? [],
   )
   expect(queried.length).toBeGreaterThan(25)
-  await expectServed(queried)
+  await expect.poll(() => missingOf(queried)).toEqual([])
 })

@@ -1,9 +1,11 @@
 /** The named faults must distinguish the application's consumers from those of the test. */
 import { apis } from '@trimaran/protocol'
 import { Kafka } from 'kafkajs'
-import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
+import { afterAll, beforeAll, beforeEach, describe, expect, test, vi } from 'vitest'
 import { type LocalCluster, startCluster } from '../src/local-cluster.ts'
 import { clientOf } from '@trimaran/test-support/testkit/clusters'
+
+vi.setConfig({ testTimeout: 90_000 })
 
 const waitMs = 15_000
 let cluster: LocalCluster

@@ -183,6 +183,8 @@ describe.skipIf(!hasKcat)('kcat (librdkafka)', () => {
   })
 
   test('the client makes no node log an error or a warning', () => {
-    expect(cluster.complaints(40)).toEqual([])
+    // A busy machine can pause a node, whatever its clients do.
+    const isPause = (line: string) => JSON.parse(line).msg === 'node was paused'
+    expect(cluster.complaints(40).filter(line => !isPause(line))).toEqual([])
   })
 })

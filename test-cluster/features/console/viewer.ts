@@ -57,7 +57,8 @@ export class Viewer {
     page.on('request', request => {
       if (new URL(request.url()).origin !== origin) problems.push(`a request for ${request.url()}`)
     })
-    await page.goto(link)
+    // The first visit also starts the browser's renderer and the node's console thread.
+    await page.goto(link, { timeout: 60_000 })
     await viewer.settled()
     return viewer
   }
