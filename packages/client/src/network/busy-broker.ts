@@ -24,7 +24,7 @@ export type WaitResult<T> =
 /**
  * A timeout does not cancel the request. With a `connection`, each successful probe restarts the
  * timeout, until `waitMsMax` has passed. The request itself needs a timeout of that length. A stall
- * of this process can add one more timeout, unless the broker is known to be busy.
+ * of this process can add one more timeout, unless probes have already used up `waitMsMax`.
  */
 export async function awaitResponse<T>(
   response: Promise<T>,

@@ -176,6 +176,7 @@ export class TopicClient {
     timestamp: number,
     readCommitted = true,
   ): Promise<Map<number, number>> {
+    // Startup does not load this module, because the bundler inlines `earliest` and `latest`.
     const { listOffsets } = await import('@trimaran/client/offsets')
     const partitions = positions.map(({ partition }) => partition)
     return listOffsets(this.#client, topic, partitions, timestamp, readCommitted)
