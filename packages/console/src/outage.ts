@@ -1,5 +1,5 @@
 /** Names the parts of the cluster that are unavailable, as the cause of a failed request. */
-import { formatNodeList, capitalizeFirst } from '@trimaran/diagnostics/format'
+import { nodesWithVerb } from '@trimaran/diagnostics/findings/finding'
 import { loadAuthorizedView } from './authorized-view.ts'
 import { isOutage, toHttpError } from './http-error.ts'
 import { getAuthorizedQuorum } from './nodes/quorum.ts'
@@ -10,11 +10,8 @@ export async function describeOutage(context: RequestContext): Promise<string[]>
   try {
     const view = await loadAuthorizedView(context, [])
     const nodes = view.unresponsiveNodes
-    const verb = nodes.length === 1 ? 'is' : 'are'
     return [
-      ...(nodes.length > 0
-        ? [`${capitalizeFirst(formatNodeList(nodes))} ${verb} not responding.`]
-        : []),
+      ...(nodes.length > 0 ? [`${nodesWithVerb(nodes, 'is', 'are')} not responding.`] : []),
       ...(getAuthorizedQuorum(view)?.leaderId === null ? ['The quorum has no leader.'] : []),
     ]
   } catch (error) {

@@ -10,6 +10,7 @@ import {
   partitionsWithVerb,
   formatSize,
   abbreviatedList,
+  sortedUnique,
   formatTopicNames,
 } from '../format.ts'
 import {
@@ -133,7 +134,7 @@ export const changeDescribers: Describers<
   'reassign.started': event => {
     const { adding, removing } = event.facts
     // The lists cover several partitions, so a node can both gain and lose replicas.
-    const nodes = [...new Set([...removing, ...adding])].toSorted((a, b) => a - b)
+    const nodes = sortedUnique([...removing, ...adding])
     const direction =
       nodes.length < removing.length + adding.length
         ? [` among ${formatNodeList(nodes)}`]
